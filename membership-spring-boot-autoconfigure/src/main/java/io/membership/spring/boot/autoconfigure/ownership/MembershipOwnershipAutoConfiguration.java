@@ -55,7 +55,7 @@ public final class MembershipOwnershipAutoConfiguration {
 	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment,
 			ClusterEventTracing tracing) {
 		// Look up the bean in this context, not in a parent context
-		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(
+		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(beans,
 				() -> beans.getBean(OwnerOnlyJobRegistry.class), tracing);
 		processor.setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
 		return processor;

@@ -3,9 +3,13 @@ package io.membership.spring.boot.autoconfigure.ownership;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
 
+import io.membership.spring.boot.autoconfigure.internal.DaylightSavingCheck;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 
 /**
  * Proxies beans that have {@link OwnerOnly} methods. It also registers this instance as a
@@ -15,10 +19,14 @@ import io.membership.spring.boot.ownership.OwnerOnly;
 @SuppressWarnings("serial")
 final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<OwnerOnly> {
 
+	private final BeanFactory beans;
+
 	private final Supplier<OwnerOnlyJobRegistry> registry;
 
-	OwnerOnlyBeanPostProcessor(Supplier<OwnerOnlyJobRegistry> registry, ClusterEventTracing tracing) {
+	OwnerOnlyBeanPostProcessor(BeanFactory beans, Supplier<OwnerOnlyJobRegistry> registry,
+			ClusterEventTracing tracing) {
 		super(OwnerOnly.class, OwnerOnly::value);
+		this.beans = beans;
 		this.registry = registry;
 		setInterceptor(new OwnerOnlyInterceptor(registry, this::name, tracing));
 	}
@@ -26,6 +34,9 @@ final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<Owne
 	@Override
 	protected void onAnnotatedMethod(Method method, Object proxy, String beanName) {
 		this.registry.get().role(name(method));
+		if (this.beans instanceof ConfigurableBeanFactory configurable) {
+			DaylightSavingCheck.check(method, configurable);
+		}
 	}
 
 }

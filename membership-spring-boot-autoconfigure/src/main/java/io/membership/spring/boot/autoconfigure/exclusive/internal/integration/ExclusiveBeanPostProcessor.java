@@ -1,7 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
 
 import java.lang.reflect.Method;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,8 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDe
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobSchedule;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.ScheduledAnnotationParser;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.ScheduledCallStack;
+import io.membership.spring.boot.autoconfigure.internal.DaylightSavingCheck;
+import io.membership.spring.boot.autoconfigure.internal.ScheduledAnnotationReader;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.Lease;
@@ -49,6 +50,8 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 
 	private final ConfigurableListableBeanFactory beans;
 
+	private final ScheduledAnnotationReader annotationReader;
+
 	private final ScheduledAnnotationParser annotationParser;
 
 	/** The jobs of scheduled methods, by proxy and method. */
@@ -62,7 +65,8 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 	public ExclusiveBeanPostProcessor(ConfigurableListableBeanFactory beans) {
 		super(Exclusive.class, Exclusive::value);
 		this.beans = beans;
-		this.annotationParser = new ScheduledAnnotationParser(beans);
+		this.annotationReader = new ScheduledAnnotationReader(beans);
+		this.annotationParser = new ScheduledAnnotationParser(this.annotationReader);
 		setInterceptor(this::invoke);
 	}
 
@@ -87,13 +91,13 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 			exclusiveWork().registry().holdPerRun(name);
 		}
 		this.namesakes.computeIfAbsent(shortName(method), (key) -> ConcurrentHashMap.newKeySet()).add(method);
-		List<Scheduled> annotations = this.annotationParser.annotations(method);
+		List<Scheduled> annotations = this.annotationReader.annotations(method);
 		// Register only the locks of scheduled methods now. Other locks are registered at
 		// their first call, so that a process does not hold a lock that it never uses.
 		if (!annotations.isEmpty()) {
 			exclusiveWork().registry().lock(name);
 			addJob(name, method, proxy, beanName, annotations);
-			checkForClockChange(method, annotations);
+			DaylightSavingCheck.check(method, this.beans);
 		}
 		else if (method.getParameterCount() == 0) {
 			// A refresh has switched the schedule off
@@ -108,11 +112,11 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 		JobSchedule schedule = isAsync ? null
 				: this.annotationParser.schedule(annotations, exclusiveWork().databaseClock());
 		if (schedule == null) {
-			Assert.state(!annotation(method).catchUp() || annotations.stream().noneMatch(this.annotationParser::isCron),
+			Assert.state(!annotation(method).catchUp() || annotations.stream().noneMatch(this.annotationReader::isCron),
 					() -> "@Exclusive cannot catch up on missed cron runs of " + method
 							+ ", because the method is @Async or has more than one schedule. Remove @Async or the extra"
 							+ " schedule, or set catchUp = false.");
-			Assert.state(annotation(method).keepLock() || annotations.stream().noneMatch(this.annotationParser::isCron),
+			Assert.state(annotation(method).keepLock() || annotations.stream().noneMatch(this.annotationReader::isCron),
 					() -> "@Exclusive(keepLock = false) would run each cron time of " + method
 							+ " on every instance, because the method is @Async or has more than one schedule. Remove @Async, the extra schedule or the attribute.");
 			return;
@@ -155,17 +159,6 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 							+ "committed a transaction. If it writes without a transaction, set @Exclusive(retries = 0).",
 					definition.lockName(), definition.name());
 		}
-	}
-
-	private void checkForClockChange(Method method, List<Scheduled> annotations) {
-		annotations.stream()
-			.filter(this.annotationParser::isCron)
-			.map(this.annotationParser::cron)
-			.filter((expression) -> expression.isAffectedByClockChange(Instant.now()))
-			.forEach((expression) -> log
-				.warn("An exclusive job is skipped or runs twice when daylight saving time begins or ends: "
-						+ "method={} cron='{}' zone={}. Set @Scheduled(zone = \"UTC\"), or choose a time outside the changeover.",
-						shortName(method), expression.cron(), expression.zone()));
 	}
 
 	private static void checkForExpression(Method method, ExclusiveMethod attributes) {

@@ -3,15 +3,14 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.schedule;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
+import io.membership.spring.boot.autoconfigure.internal.ZonedCronExpression;
+
 import org.springframework.scheduling.config.CronTask;
-import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
@@ -32,7 +31,7 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 
 	private static final long MAX_EARLY_MILLIS = Duration.ofMinutes(1).toMillis();
 
-	public static CronTriggerTimes of(List<ZonedExpression> expressions) {
+	public static CronTriggerTimes of(List<ZonedCronExpression> expressions) {
 		String text = expressions.stream()
 			.map((zoned) -> zoned.cron() + " " + zoned.zone().normalized())
 			.sorted()
@@ -100,32 +99,6 @@ public record CronTriggerTimes(String text, LongUnaryOperator successor) {
 		long previous = latestUpTo(now);
 		long next = next(now);
 		return (next - now <= Math.min(MAX_EARLY_MILLIS, (next - previous) / 10)) ? next : previous;
-	}
-
-	public record ZonedExpression(CronExpression cron, ZoneId zone) {
-
-		/**
-		 * Returns whether one of the zone's next two clock changes skips or repeats the
-		 * only trigger time of its day. A job with several times on that day runs again
-		 * soon.
-		 */
-		public boolean isAffectedByClockChange(Instant now) {
-			ZoneOffsetTransition first = this.zone.getRules().nextTransition(now);
-			ZoneOffsetTransition second = (first != null) ? this.zone.getRules().nextTransition(first.getInstant())
-					: null;
-			return (first != null && isAffectedBy(first)) || (second != null && isAffectedBy(second));
-		}
-
-		private boolean isAffectedBy(ZoneOffsetTransition change) {
-			LocalDateTime start = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
-			LocalDateTime time = this.cron.next(start.toLocalDate().atStartOfDay().minusSeconds(1));
-			if (time == null || !change.equals(this.zone.getRules().getTransition(time))) {
-				return false;
-			}
-			LocalDateTime following = this.cron.next(time);
-			return following == null || following.toLocalDate().isAfter(time.toLocalDate());
-		}
-
 	}
 
 }

@@ -27,6 +27,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.Sched
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.StoredJobState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
+import io.membership.spring.boot.autoconfigure.internal.ZonedCronExpression;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -75,8 +76,7 @@ class ExclusiveJobTests {
 	}
 
 	private static CronTriggerTimes times(String expression, ZoneId zone) {
-		return CronTriggerTimes
-			.of(List.of(new CronTriggerTimes.ZonedExpression(CronExpression.parse(expression), zone)));
+		return CronTriggerTimes.of(List.of(new ZonedCronExpression(CronExpression.parse(expression), zone)));
 	}
 
 	private Instance daily() {
@@ -240,16 +240,6 @@ class ExclusiveJobTests {
 					(time) -> time < end, times::next))
 				.hasSize(triggers)
 				.allMatch((time) -> times.intendedTime(time + 5) == time);
-		}
-
-		@ParameterizedTest
-		@CsvSource({ "0 0 2 * * *, Europe/Berlin, true", "0 30 2 * * SUN, Europe/Berlin, true",
-				"0 30 1 * * *, America/New_York, true", "0 30 2 * * *, America/New_York, true",
-				"0 0 3 * * *, Europe/Berlin, false", "0 30 2 * * MON, Europe/Berlin, false",
-				"0 0 * * * *, Europe/Berlin, false", "0 0 2/4 * * *, Europe/Berlin, false", "0 0 2 * * *, UTC, false" })
-		void clockChangeAffectsTheOnlyTriggerTimeOfItsDay(String cron, ZoneId zone, boolean isAffected) {
-			assertThat(new CronTriggerTimes.ZonedExpression(CronExpression.parse(cron), zone)
-				.isAffectedByClockChange(Instant.parse("2024-01-01T00:00:00Z"))).isEqualTo(isAffected);
 		}
 
 		@Test

@@ -18,6 +18,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Exclus
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.JobBinding;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.JobOffer;
+import io.membership.spring.boot.autoconfigure.internal.ZonedCronExpression;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.scheduling.support.CronExpression;
@@ -139,7 +140,7 @@ class JobKeyResolverTests {
 
 	private static JobDefinition job(String method, String cron) {
 		CronTriggerTimes times = CronTriggerTimes
-			.of(List.of(new CronTriggerTimes.ZonedExpression(CronExpression.parse(cron), ZoneOffset.UTC)));
+			.of(List.of(new ZonedCronExpression(CronExpression.parse(cron), ZoneOffset.UTC)));
 		return JobDefinition.ofMethod(LOCK, method, new CronSchedule(times, Clock.systemUTC()), () -> {
 		});
 	}
