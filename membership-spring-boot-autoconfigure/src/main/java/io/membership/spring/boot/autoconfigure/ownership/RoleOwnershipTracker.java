@@ -11,6 +11,7 @@ import io.membership.OwnershipListener;
 import io.membership.concurrent.Threads;
 import io.membership.net.Platform;
 import io.membership.node.listeners.CoalescingCallbackQueue;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +38,11 @@ final class RoleOwnershipTracker implements OwnershipListener {
 
 	private final OwnerOnlyStartupGate startupGate;
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final DelayedTaskScheduler timer = new DelayedTaskScheduler();
 
-	private final AtomicBoolean hasWarnedAboutQuorum = new AtomicBoolean();
+	private final QuorumMonitor quorumMonitor;
+
+	private final ReentrantLock lock = new ReentrantLock();
 
 	/**
 	 * The cluster's choice of owner for this role, or {@code null} if no membership node
@@ -72,6 +75,8 @@ final class RoleOwnershipTracker implements OwnershipListener {
 		this.properties = properties;
 		this.executor = CoalescingCallbackQueue.start("membership-role-" + name, platform::createEventThread);
 		this.startupGate = new OwnerOnlyStartupGate(name, properties.getStartupTimeout(), platform);
+		this.quorumMonitor = new QuorumMonitor(name, properties, () -> this.running && !this.yielding,
+				this.timer.delayedExecutors("membership-quorum-" + name));
 	}
 
 	String name() {
@@ -149,6 +154,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 			this.running = true;
 			this.startupGate.start();
 			if (this.ownership != null) {
+				this.quorumMonitor.start(this.ownership);
 				this.ownership.addListener(this);
 			}
 			submit(this::update);
@@ -233,6 +239,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	/** Stops this tracker's threads. */
 	void close() {
 		this.startupGate.close();
+		this.timer.close();
 		this.executor.close();
 	}
 
@@ -260,23 +267,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 	public void onOwnersChanged(Ownership roleOwnership) {
 		this.startupGate.checkOwnerKnown();
 		submit(this::update);
-		checkQuorum(roleOwnership);
-	}
-
-	/** The default of 1 is exempt, because it does not ask for a majority. */
-	private void checkQuorum(Ownership roleOwnership) {
-		int quorum = this.properties.getMinimumMembers();
-		if (quorum == 1 || this.hasWarnedAboutQuorum.get()) {
-			return;
-		}
-		int candidates = roleOwnership.owners(Ownership.WHOLE, Integer.MAX_VALUE).size();
-		if (quorum <= candidates / 2 && !this.hasWarnedAboutQuorum.getAndSet(true)) {
-			logger.warn(
-					"The quorum of an @OwnerOnly job or leader role is not a majority, so both sides of a network "
-							+ "partition can have an owner: name={} candidates={} minimumMembers={}. Set "
-							+ "membership.ownership.minimum-members to a majority of your peak number of instances.",
-					this.name, candidates, quorum);
-		}
+		this.quorumMonitor.check(roleOwnership);
 	}
 
 	/**
