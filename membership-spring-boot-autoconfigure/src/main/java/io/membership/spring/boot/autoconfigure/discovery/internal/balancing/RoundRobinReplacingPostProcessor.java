@@ -41,16 +41,18 @@ public final class RoundRobinReplacingPostProcessor implements BeanPostProcessor
 		String service = environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME);
 		ObjectProvider<ServiceInstanceListSupplier> supplier = this.context
 			.getBeanProvider(ServiceInstanceListSupplier.class);
+		// Spring Cloud's weighted list treats 0 and fractions as 1, which the policy
+		// corrects
+		boolean usesPolicy = balancers.isCustomized(service) || LoadBalancerEnvironmentPropertyUtils
+			.equalToForClientOrDefault(environment, "configurations", "weighted");
+		if (!usesPolicy) {
+			supplier = new IgnoredWeightsWarning(service).decorate(supplier);
+		}
 		if (LoadBalancerEnvironmentPropertyUtils.trueOrMissingForClientOrDefault(environment,
 				"retry.avoid-previous-instance")) {
 			supplier = UntriedInstanceListSupplier.decorate(supplier, this.context.getBean(CallAttemptTracker.class));
 		}
-		// Spring Cloud's weighted list treats 0 and fractions as 1, which the policy
-		// corrects
-		boolean isWeighted = LoadBalancerEnvironmentPropertyUtils.equalToForClientOrDefault(environment,
-				"configurations", "weighted");
-		return (isWeighted || balancers.isCustomized(service)) ? balancers.create(service, supplier)
-				: new RoundRobinLoadBalancer(supplier, service);
+		return usesPolicy ? balancers.create(service, supplier) : new RoundRobinLoadBalancer(supplier, service);
 	}
 
 	private boolean isDefault(String name) {
