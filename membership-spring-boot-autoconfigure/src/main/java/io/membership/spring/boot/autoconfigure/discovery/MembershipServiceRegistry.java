@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
@@ -8,6 +9,8 @@ import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.Servi
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
 import io.membership.spring.boot.autoconfigure.discovery.internal.registration.UnsupportedServiceStatusException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
@@ -22,6 +25,16 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  */
 public final class MembershipServiceRegistry implements ServiceRegistry<MembershipRegistration> {
 
+	private static final Logger logger = LoggerFactory.getLogger(MembershipServiceRegistry.class);
+
+	/**
+	 * Matches {@code pod.service.namespace.svc}, with or without the cluster's domain. A
+	 * name that starts with an IPv4 address, such as {@code 10-0-0-7}, does not match,
+	 * because its address never changes.
+	 */
+	private static final Pattern STABLE_POD_NAME = Pattern.compile("(?!\\d+(-\\d+){3}\\.)([^.]+\\.){3}svc(\\..*)?",
+			Pattern.CASE_INSENSITIVE);
+
 	private final Membership membership;
 
 	private final LocalServiceDescriber describer;
@@ -34,6 +47,8 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 
 	/** Whether the published description lets other members call this application. */
 	private boolean callable;
+
+	private boolean warnedAboutPodName;
 
 	private Runnable withdrawalListener = () -> {
 	};
@@ -145,6 +160,21 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	private void publish(ServiceDescription description) {
 		description.publishTo(this.membership);
 		setCallable(description.isCallableByAnyProtocol());
+		warnIfPodNameIsPublished(description);
+	}
+
+	private void warnIfPodNameIsPublished(ServiceDescription description) {
+		if (this.warnedAboutPodName || description.host() != null || description.port() == null) {
+			return;
+		}
+		String host = this.membership.myself().uri().host();
+		if (STABLE_POD_NAME.matcher(host).matches()) {
+			this.warnedAboutPodName = true;
+			logger.warn("This instance publishes its pod's DNS name for calls: service={} host={}. Discovery uses "
+					+ "the advertised host by default, and callers cache the address of a name. After the pod is "
+					+ "replaced, their calls go to the old address and can hang. Set 'membership.discovery.host' "
+					+ "to the pod's IP address (status.podIP).", description.service(), host);
+		}
 	}
 
 	private void setCallable(boolean newCallable) {

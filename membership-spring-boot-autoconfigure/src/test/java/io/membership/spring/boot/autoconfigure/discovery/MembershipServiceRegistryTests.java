@@ -7,7 +7,12 @@ import java.util.Map;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +22,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
  * Tests for {@link MembershipServiceRegistry} and {@link MembershipRegistration}, with a
  * node that is not started.
  */
+@ExtendWith(OutputCaptureExtension.class)
 class MembershipServiceRegistryTests {
+
+	private static final String POD_NAME = "orders-0.headless.shop.svc.cluster.local";
+
+	private static final String POD_NAME_WARNING = "publishes its pod's DNS name";
 
 	private final Membership membership = Membership.builder().advertise("web.example.com", 3301).build();
 
@@ -109,6 +119,45 @@ class MembershipServiceRegistryTests {
 		this.registry.register(this.registration);
 		assertThat(payload())
 			.isEqualTo(Map.of("s", "orders", "p", 8080L, "a", 0L, "d", Map.of("weight", "5", "started-by", "rollout")));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { POD_NAME, "orders-0.headless.shop.svc" })
+	void warnsOnceIfAPodNameIsPublished(String host, CapturedOutput output) {
+		registerAdvertising(host).setReady(true);
+		assertThat(output).containsOnlyOnce(POD_NAME_WARNING).contains("service=orders host=" + host);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "10.0.0.7", "orders.shop.svc.cluster.local", "10-0-0-7.headless.shop.svc.cluster.local",
+			"a.b.c.svc-east.example.com" })
+	void doesNotWarnAboutOtherHosts(String host, CapturedOutput output) {
+		registerAdvertising(host);
+		assertThat(output).doesNotContain(POD_NAME_WARNING);
+	}
+
+	@Test
+	void doesNotWarnAboutAPodNameIfCallsUseAnotherHost(CapturedOutput output) {
+		this.properties.setHost("10.0.0.7");
+		registerAdvertising(POD_NAME);
+		assertThat(output).doesNotContain(POD_NAME_WARNING);
+	}
+
+	@Test
+	void warnsAboutAPodNameOnlyWhenTheInstanceHasAPort(CapturedOutput output) {
+		this.environment.setProperty("local.server.port", "0");
+		MembershipServiceRegistry registered = registerAdvertising(POD_NAME);
+		assertThat(output).doesNotContain(POD_NAME_WARNING);
+		this.environment.setProperty("local.server.port", "8080");
+		registered.republish();
+		assertThat(output).contains(POD_NAME_WARNING);
+	}
+
+	private MembershipServiceRegistry registerAdvertising(String host) {
+		MembershipServiceRegistry registered = new MembershipServiceRegistry(
+				Membership.builder().advertise(host, 3301).build(), this.describer);
+		registered.register(null);
+		return registered;
 	}
 
 	/** Returns the published description without the process start time. */
