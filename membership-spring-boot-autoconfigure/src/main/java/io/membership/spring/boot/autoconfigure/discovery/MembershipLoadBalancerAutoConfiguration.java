@@ -25,6 +25,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
@@ -32,6 +33,7 @@ import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -100,6 +102,14 @@ public final class MembershipLoadBalancerAutoConfiguration {
 	CallTracker membershipCalls(ServiceSettingsLookup settings, InstanceLoadTracker loads,
 			@Nullable PassiveHealthCheck healthCheck) {
 		return new CallTracker(settings, loads, healthCheck);
+	}
+
+	@Bean("membership.ineffectiveRetriesWarning")
+	@ConditionalOnMissingBean
+	@ConditionalOnMissingClass("org.springframework.retry.support.RetryTemplate")
+	@Lazy(false)
+	IneffectiveRetriesWarning membershipIneffectiveRetriesWarning(Environment environment, ListableBeanFactory beans) {
+		return new IneffectiveRetriesWarning(environment, beans);
 	}
 
 	/**
