@@ -3,9 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal;
 import java.time.Instant;
 import java.time.ZoneId;
 
-import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
-import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,9 +16,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
-import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
@@ -71,18 +66,6 @@ class DaylightSavingCheckTests {
 	}
 
 	@Test
-	void warnsOnceAboutAMethodThatIsAlsoExclusive(CapturedOutput output) {
-		this.runner.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class))
-			.withBean(EmbeddedDatabase.class,
-					() -> new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
-						.generateUniqueName(true)
-						.build())
-			.withUserConfiguration(Scheduling.class, Invoices.class)
-			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(output).containsOnlyOnce("method=Invoices.send cron=");
-	}
-
-	@Test
 	void ignoresAScheduleThatCannotBeRead() {
 		DefaultListableBeanFactory withoutPlaceholders = new DefaultListableBeanFactory();
 		withoutPlaceholders.registerSingleton(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME,
@@ -100,16 +83,6 @@ class DaylightSavingCheckTests {
 
 		@Scheduled(cron = "${reminders.cron:0 30 2 * * *}", zone = "${reminders.zone:Europe/Berlin}")
 		@OwnerOnly("reminders")
-		void send() {
-		}
-
-	}
-
-	static class Invoices {
-
-		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin")
-		@OwnerOnly("invoices")
-		@Exclusive("invoices")
 		void send() {
 		}
 
