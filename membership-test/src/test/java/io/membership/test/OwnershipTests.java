@@ -372,8 +372,10 @@ class OwnershipTests {
 
 	@Test
 	void noThreadIsStartedWithoutListeners() {
+		Set<Thread> earlier = Thread.getAllStackTraces().keySet();
 		startThree();
-		assertThat(Thread.getAllStackTraces().keySet()).extracting(Thread::getName)
+		assertThat(Thread.getAllStackTraces().keySet()).filteredOn((thread) -> !earlier.contains(thread))
+			.extracting(Thread::getName)
 			.noneMatch((name) -> name.endsWith("-ownership"));
 	}
 
