@@ -9,6 +9,7 @@ import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -22,6 +23,7 @@ import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.core.Ordered;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -53,12 +55,13 @@ class ReactiveTransactionEvictionTests {
 		.withPropertyValues("membership.cache.evict=fares");
 
 	@ParameterizedTest
-	@ValueSource(strings = { "mono", "flux", "beforeInvocation", "allEntries" })
+	@ValueSource(strings = { "mono", "flux", "publisher", "beforeInvocation", "allEntries" })
 	void commitRemovesTheOldValueLocally(String kind) {
 		this.runner.run((context) -> {
 			CompletableFuture<String> transaction = begin(context, (fares) -> switch (kind) {
 				case "mono" -> fares.evict(KEY);
 				case "flux" -> fares.evictWithFlux(KEY).last();
+				case "publisher" -> Mono.from(fares.evictWithPublisher(KEY));
 				case "beforeInvocation" -> fares.evictEarly(KEY);
 				default -> fares.evictAll(KEY);
 			});
@@ -82,6 +85,20 @@ class ReactiveTransactionEvictionTests {
 			await().until(entries(reader)::isEmpty);
 			assertThat(entries(writer).get(KEY)).isEqualTo(isPut ? "new" : null);
 		}));
+	}
+
+	@Test
+	void loadThatEndsAfterTheCommitIsNotCached() {
+		this.runner.run((context) -> {
+			CompletableFuture<String> transaction = begin(context, (fares) -> fares.evict(KEY));
+			CompletableFuture<String> query = new CompletableFuture<>();
+			CompletableFuture<String> reader = context.getBean(Fares.class).findWith(KEY, query).toFuture();
+			commit(context).complete(null);
+			transaction.join();
+			query.complete("old");
+			assertThat(reader.join()).isEqualTo("old");
+			assertThat(entries(context)).isEmpty();
+		});
 	}
 
 	@Test
@@ -138,12 +155,8 @@ class ReactiveTransactionEvictionTests {
 	void earlierSynchronizationReadsNoStaleValue() {
 		this.runner.run((context) -> {
 			CompletableFuture<Boolean> wasCached = new CompletableFuture<>();
-			TransactionSynchronization reader = new TransactionSynchronization() {
-				@Override
-				public Mono<Void> afterCompletion(int status) {
-					return Mono.fromRunnable(() -> wasCached.complete(entries(context).containsKey(KEY)));
-				}
-			};
+			TransactionSynchronization reader = new EarlyListener(
+					() -> wasCached.complete(entries(context).containsKey(KEY)));
 			CompletableFuture<String> transaction = begin(context,
 					(fares) -> TransactionSynchronizationManager.forCurrentTransaction()
 						.doOnNext((manager) -> manager.registerSynchronization(reader))
@@ -195,6 +208,20 @@ class ReactiveTransactionEvictionTests {
 		return (Map<Object, Object>) beans.getBean(CacheManager.class).getCache("fares").getNativeCache();
 	}
 
+	private record EarlyListener(Runnable action) implements TransactionSynchronization, Ordered {
+
+		@Override
+		public int getOrder() {
+			return HIGHEST_PRECEDENCE + 1;
+		}
+
+		@Override
+		public Mono<Void> afterCompletion(int status) {
+			return Mono.fromRunnable(this.action);
+		}
+
+	}
+
 	/** The transaction encloses the cache operation. */
 	@EnableTransactionManagement(order = 0)
 	@EnableCaching
@@ -209,6 +236,11 @@ class ReactiveTransactionEvictionTests {
 			return Mono.just("loaded");
 		}
 
+		@Cacheable(cacheNames = "fares", key = "#p0")
+		Mono<String> findWith(int key, CompletableFuture<String> query) {
+			return Mono.fromFuture(query);
+		}
+
 		@CachePut("fares")
 		Mono<String> put(int key) {
 			return Mono.just("new");
@@ -221,6 +253,11 @@ class ReactiveTransactionEvictionTests {
 
 		@CacheEvict("fares")
 		Flux<String> evictWithFlux(int key) {
+			return Flux.just("new");
+		}
+
+		@CacheEvict("fares")
+		Publisher<String> evictWithPublisher(int key) {
 			return Flux.just("new");
 		}
 
