@@ -13,7 +13,7 @@
 	<artifactId>membership-kotlin-test</artifactId>
 
 	<name>Membership Kotlin Test</name>
-	<description>Compiles the Kotlin examples of the manual</description>
+	<description>Compiles the Kotlin examples of the manual, and tests coroutines</description>
 
 	<properties>
 		<gpg.skip>true</gpg.skip>
@@ -24,7 +24,6 @@
 		<!-- A daemon would outlive the build -->
 		<kotlin.compiler.daemon>false</kotlin.compiler.daemon>
 		<kotlin-compiler.version>2.4.21</kotlin-compiler.version>
-		<skipTests>true</skipTests>
 	</properties>
 
 	<dependencies>
@@ -41,6 +40,26 @@
 		<dependency>
 			<groupId>org.jetbrains.kotlinx</groupId>
 			<artifactId>kotlinx-coroutines-core-jvm</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.jetbrains.kotlinx</groupId>
+			<artifactId>kotlinx-coroutines-reactor</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.jetbrains.kotlin</groupId>
+			<artifactId>kotlin-reflect</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-tx</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework.boot</groupId>
+			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>
