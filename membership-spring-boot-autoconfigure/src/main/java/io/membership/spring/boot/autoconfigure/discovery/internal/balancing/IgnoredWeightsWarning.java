@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstance;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.InstanceWeight;
@@ -38,16 +37,8 @@ final class IgnoredWeightsWarning {
 		this.service = service;
 	}
 
-	/** Decorates the supplier of a provider when the load balancer first needs it. */
 	ObjectProvider<ServiceInstanceListSupplier> decorate(ObjectProvider<ServiceInstanceListSupplier> provider) {
-		return new ObjectProvider<>() {
-
-			@Override
-			public Stream<ServiceInstanceListSupplier> stream() {
-				return Stream.ofNullable(provider.getIfAvailable()).map(CheckingSupplier::new);
-			}
-
-		};
+		return new DecoratingSupplierProvider(provider, CheckingSupplier::new);
 	}
 
 	/**

@@ -1,7 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.balancing;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 import reactor.core.publisher.Flux;
 
@@ -26,18 +25,10 @@ final class UntriedInstanceListSupplier extends DelegatingServiceInstanceListSup
 		this.tracker = tracker;
 	}
 
-	/** Decorates the supplier of a provider when the load balancer first needs it. */
 	static ObjectProvider<ServiceInstanceListSupplier> decorate(ObjectProvider<ServiceInstanceListSupplier> provider,
 			CallAttemptTracker tracker) {
-		return new ObjectProvider<>() {
-
-			@Override
-			public Stream<ServiceInstanceListSupplier> stream() {
-				return Stream.ofNullable(provider.getIfAvailable())
-					.map((supplier) -> new UntriedInstanceListSupplier(supplier, tracker));
-			}
-
-		};
+		return new DecoratingSupplierProvider(provider,
+				(supplier) -> new UntriedInstanceListSupplier(supplier, tracker));
 	}
 
 	@Override
