@@ -12,8 +12,8 @@ import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracin
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -52,8 +52,8 @@ public final class MembershipOwnershipAutoConfiguration {
 	}
 
 	@Bean("membership.ownerOnlyBeanPostProcessor")
-	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(BeanFactory beans, Environment environment,
-			ClusterEventTracing tracing) {
+	static OwnerOnlyBeanPostProcessor membershipOwnerOnlyBeanPostProcessor(ConfigurableBeanFactory beans,
+			Environment environment, ClusterEventTracing tracing) {
 		// Look up the bean in this context, not in a parent context
 		OwnerOnlyBeanPostProcessor processor = new OwnerOnlyBeanPostProcessor(beans,
 				() -> beans.getBean(OwnerOnlyJobRegistry.class), tracing);

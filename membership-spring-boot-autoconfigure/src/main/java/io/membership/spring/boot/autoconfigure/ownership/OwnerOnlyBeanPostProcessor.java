@@ -8,7 +8,6 @@ import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProce
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 
 /**
@@ -19,11 +18,11 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 @SuppressWarnings("serial")
 final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<OwnerOnly> {
 
-	private final BeanFactory beans;
+	private final ConfigurableBeanFactory beans;
 
 	private final Supplier<OwnerOnlyJobRegistry> registry;
 
-	OwnerOnlyBeanPostProcessor(BeanFactory beans, Supplier<OwnerOnlyJobRegistry> registry,
+	OwnerOnlyBeanPostProcessor(ConfigurableBeanFactory beans, Supplier<OwnerOnlyJobRegistry> registry,
 			ClusterEventTracing tracing) {
 		super(OwnerOnly.class, OwnerOnly::value);
 		this.beans = beans;
@@ -34,9 +33,7 @@ final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<Owne
 	@Override
 	protected void onAnnotatedMethod(Method method, Object proxy, String beanName) {
 		this.registry.get().role(name(method));
-		if (this.beans instanceof ConfigurableBeanFactory configurable) {
-			DaylightSavingCheck.check(method, configurable);
-		}
+		DaylightSavingCheck.check(method, this.beans);
 	}
 
 }
