@@ -18,6 +18,9 @@ enum LibraryVersion {
 	/** The release {@code 3414fb0f}, which does not record runs. */
 	WITHOUT_RUN_HISTORY(loader("engines/03-3414fb0", "autoconfigure-3414fb0")),
 
+	/** The release {@code 519949f2}, which has no time limits and no per-run locks. */
+	WITHOUT_TIME_LIMITS(loader("engines/05-519949f", "autoconfigure-519949f")),
+
 	/** The latest release. */
 	RELEASED(loader("membership-core", "membership-spring-boot-autoconfigure")),
 

@@ -37,7 +37,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	}
 
 	static Stream<Arguments> upgradesAndRollbacks() {
-		return Stream.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.RELEASED)
+		return Stream
+			.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.RELEASED)
 			.flatMap((old) -> Stream.of(Arguments.of(old, LibraryVersion.CURRENT),
 					Arguments.of(LibraryVersion.CURRENT, old)));
 	}
@@ -72,7 +73,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "RELEASED, CURRENT, @yearly", "RELEASED, CURRENT, @monthly", "CURRENT, RELEASED, @yearly" })
+	@CsvSource({ "RELEASED, CURRENT, @yearly", "CURRENT, RELEASED, @yearly", "WITHOUT_TIME_LIMITS, CURRENT, @yearly",
+			"WITHOUT_TIME_LIMITS, CURRENT, @monthly", "CURRENT, WITHOUT_TIME_LIMITS, @yearly" })
 	void runThatOneVersionStoppedIsResumedByTheOther(LibraryVersion first, LibraryVersion second, String cron) {
 		TestDatabase shared = newDatabase();
 		ExclusiveJobTestApplication before = newInstance(first, shared.url());
@@ -91,7 +93,7 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	@Test
 	void callWithAPerRunLockBorrowsItFromAnIdleRelease() {
 		TestDatabase shared = newDatabase();
-		ExclusiveJobTestApplication old = writer(LibraryVersion.RELEASED, shared).start();
+		ExclusiveJobTestApplication old = writer(LibraryVersion.WITHOUT_TIME_LIMITS, shared).start();
 		shared.changeLock(ScheduledJobs.LOCK, "SINCE = SINCE - 60000");
 		ExclusiveJobTestApplication next = newInstance(shared).withJob(ScheduledJobs.PerRunCron.class, (isValid) -> {
 		}).start();
@@ -113,7 +115,7 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 			limited.triggerUntil(() -> !limited.work().runs(ScheduledJobs.LOCK).isEmpty());
 			assertThat(limited.awaitEnd(ScheduledJobs.LOCK).reason()).isEqualTo("time-limit");
 		}
-		ExclusiveJobTestApplication old = writer(LibraryVersion.RELEASED, shared).start();
+		ExclusiveJobTestApplication old = writer(LibraryVersion.WITHOUT_TIME_LIMITS, shared).start();
 		old.trigger();
 		shared.jdbc.update("UPDATE MEMBERSHIP_JOB SET REQUESTED = ?", System.currentTimeMillis());
 		old.triggerUntil(() -> shared.lines() > 0);
@@ -180,7 +182,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		List<Commit> commits = new CopyOnWriteArrayList<>();
 		ExclusiveJobTestApplication previous = null;
 		for (LibraryVersion version : List.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.CURRENT,
-				LibraryVersion.RELEASED, LibraryVersion.CURRENT, LibraryVersion.WITHOUT_RUN_HISTORY)) {
+				LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.CURRENT, LibraryVersion.RELEASED,
+				LibraryVersion.CURRENT, LibraryVersion.WITHOUT_RUN_HISTORY)) {
 			ExclusiveJobTestApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
 			next.withJob((version == LibraryVersion.CURRENT) ? currentJob : ScheduledJobs.Cron.class, (valid) -> {
 				int concurrent = running.incrementAndGet();

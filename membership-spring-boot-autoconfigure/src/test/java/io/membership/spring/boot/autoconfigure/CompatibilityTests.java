@@ -82,13 +82,17 @@ class CompatibilityTests {
 
 	/**
 	 * Describes a meter with one line for its name and one line for each tag. A new tag
-	 * then only adds a line, which the test allows.
+	 * then only adds a line, which the test allows. The values that identify the build
+	 * are omitted, because each commit changes them.
 	 */
 	private static Stream<String> describe(Meter meter) {
 		Meter.Id id = meter.getId();
 		String name = id.getName() + " " + id.getType();
+		boolean identifiesBuild = id.getName().equals("membership.build.info");
 		return Stream.concat(Stream.of(name),
-				id.getTags().stream().map((tag) -> name + " " + tag.getKey() + "=" + tag.getValue()));
+				id.getTags()
+					.stream()
+					.map((tag) -> name + " " + tag.getKey() + (identifiesBuild ? "" : "=" + tag.getValue())));
 	}
 
 	@Test

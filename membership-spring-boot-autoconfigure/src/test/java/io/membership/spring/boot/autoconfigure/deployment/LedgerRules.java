@@ -19,10 +19,8 @@ import io.membership.spring.boot.autoconfigure.deployment.Ledger.Line;
  * @param killed the instances that the step has killed. They may lose the calls and
  * requests that were sent to them, and what those calls publish. The job may skip
  * triggers.
- * @param released the instances of the latest release that the step has shut down. They
- * may lose the calls that end after the drain delay, what those publish, and requests.
  */
-record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed, Set<String> released) {
+record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 
 	/**
 	 * A new instance must receive everything from this many calls after its own first
@@ -62,8 +60,7 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed, Se
 		if (failures.isEmpty() && this.ledger.about(Kind.SUCCEEDED, call).isEmpty()) {
 			return List.of("has not ended");
 		}
-		boolean mayBeLost = this.killed.contains(server)
-				|| (this.released.contains(server) && this.ledger.count(server, Kind.FINISHED_LATE, call) > 0);
+		boolean mayBeLost = this.killed.contains(server);
 		if (!failures.isEmpty() && !mayBeLost) {
 			return List.of("failed with " + failures.get(0).entry().detail());
 		}
@@ -80,7 +77,7 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed, Se
 		for (Line line : this.ledger.about(Kind.UNANSWERED, call)) {
 			String[] memberAndReason = line.entry().detail().split(" ", 2);
 			String member = this.ledger.instanceAt(memberAndReason[0]);
-			if (!this.killed.contains(member) && !this.released.contains(member)) {
+			if (!this.killed.contains(member)) {
 				violations.add("the request to " + member + " failed with " + memberAndReason[1]);
 			}
 		}

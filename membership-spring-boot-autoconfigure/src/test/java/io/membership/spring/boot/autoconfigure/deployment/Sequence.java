@@ -65,15 +65,14 @@ final class Sequence {
 		awaitDiscovery();
 		this.deployment.startLoad(CALLS_PER_SECOND);
 		await().until(() -> this.ledger.calls() > LedgerRules.JOINING_CALLS);
-		check(Set.of(), Set.of());
+		check(Set.of());
 	}
 
 	/** Runs a rollout that replaces instances of the latest release. */
 	void upgrade() throws IOException {
 		this.stage = "UPGRADE";
-		Set<String> released = Set.copyOf(this.deployment.instances());
 		this.deployment.rollOut();
-		check(Set.of(), released);
+		check(Set.of());
 	}
 
 	/** Runs the steps in a random order, and stops the load. */
@@ -87,7 +86,7 @@ final class Sequence {
 		}
 		this.stage = "END";
 		this.deployment.stopLoad();
-		checkCalls(rules(Set.of(), Set.of()));
+		checkCalls(rules(Set.of()));
 		log("%d calls, of which %d ended during a shutdown and %d failed as allowed; %d job runs".formatted(
 				this.checkedCalls, this.ledger.all(Kind.FINISHED_LATE).size(), this.ledger.all(Kind.FAILED).size(),
 				this.checkedRuns));
@@ -99,7 +98,7 @@ final class Sequence {
 			case ROLL_OUT -> this.deployment.rollOut();
 			case SCALE_OUT_AND_IN -> {
 				this.deployment.scaleTo(SIZE + 1);
-				check(Set.of(), Set.of());
+				check(Set.of());
 				this.deployment.scaleTo(SIZE);
 			}
 			case RESTART -> this.deployment.restart(chosen);
@@ -110,7 +109,7 @@ final class Sequence {
 			case ROTATE_KEY -> rotateKey();
 			case REFRESH -> refresh();
 		}
-		check((step == Step.KILL) ? Set.of(chosen) : Set.of(), Set.of());
+		check((step == Step.KILL) ? Set.of(chosen) : Set.of());
 	}
 
 	/** Uses force only after a kill, because a dead member may still be running. */
@@ -139,10 +138,10 @@ final class Sequence {
 	 * Checks everything since the previous check, while the load continues. The next step
 	 * therefore cannot stop an instance that still has to receive something.
 	 */
-	private void check(Set<String> killed, Set<String> released) throws IOException {
+	private void check(Set<String> killed) throws IOException {
 		awaitDiscovery();
 		int runsAfterStep = this.deployment.caller().jobRuns().size();
-		LedgerRules rules = rules(killed, released);
+		LedgerRules rules = rules(killed);
 		checkCalls(rules);
 		List<Long> runs = await().alias(describe("the job runs again"))
 			.until(this.deployment.caller()::jobRuns, (triggers) -> triggers.size() > runsAfterStep);
@@ -168,8 +167,8 @@ final class Sequence {
 					.containsExactlyInAnyOrderElementsOf(instances));
 	}
 
-	private LedgerRules rules(Set<String> killed, Set<String> released) throws IOException {
-		return new LedgerRules(this.ledger, receivers(), killed, released);
+	private LedgerRules rules(Set<String> killed) throws IOException {
+		return new LedgerRules(this.ledger, receivers(), killed);
 	}
 
 	private List<String> receivers() throws IOException {
