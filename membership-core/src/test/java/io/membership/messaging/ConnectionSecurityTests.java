@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -20,10 +22,8 @@ import io.membership.Membership;
 import io.membership.MessageGap;
 import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 import static io.membership.messaging.LoopbackNodes.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,9 +31,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * Tests that a real node rejects replayed, reflected, truncated, misdirected and
- * malformed input on a message connection.
+ * malformed input on a message connection. Each test has its own nodes, because a node
+ * reports the gap of an unfinished stream only when the next stream begins.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConnectionSecurityTests {
 
 	private static final long SEED = 46;
@@ -41,6 +41,10 @@ class ConnectionSecurityTests {
 	private final LoopbackNodes nodes = new LoopbackNodes();
 
 	private final List<String> received = new CopyOnWriteArrayList<>();
+
+	private final List<OptionalLong> gaps = new CopyOnWriteArrayList<>();
+
+	private final CompletableFuture<Boolean> listenerRelease = new CompletableFuture<>();
 
 	private final Membership member = this.nodes.startSender();
 
@@ -50,31 +54,27 @@ class ConnectionSecurityTests {
 
 			@Override
 			public void onMessage(ReceivedMessage message) {
-				ConnectionSecurityTests.this.received.add(new String(message.content(), StandardCharsets.UTF_8));
+				String text = new String(message.content(), StandardCharsets.UTF_8);
+				ConnectionSecurityTests.this.received.add(text);
+				if (text.equals("block")) {
+					ConnectionSecurityTests.this.listenerRelease.join();
+				}
 			}
 
 			@Override
 			public void onGap(MessageGap gap) {
+				ConnectionSecurityTests.this.gaps.add(gap.count());
 				gap.count().ifPresent((count) -> ConnectionSecurityTests.this.received.add("gap " + count));
 			}
 
 		});
 	});
 
-	private long streamId;
+	private long streamId = 1;
 
-	private long rejectedBefore;
-
-	@BeforeEach
-	void reset() {
-		this.streamId++;
-		delivered();
-		this.received.clear();
-		this.rejectedBefore = this.server.messages().statistics().rejectedConnections();
-	}
-
-	@AfterAll
+	@AfterEach
 	void stop() {
+		this.listenerRelease.complete(true);
 		this.nodes.close();
 	}
 
@@ -147,6 +147,17 @@ class ConnectionSecurityTests {
 	}
 
 	@Test
+	void gapOfUnknownSizeAbsorbsACountedGapThatIsQueuedBehindIt() throws IOException {
+		send((client) -> List.of(client.handshake(), client.seal(hello(), message(0, "block"))));
+		this.streamId++;
+		send((client) -> List.of(client.handshake(), client.seal(hello(), new Frame.Data("t", 0, 0, 2, chunk("a")))));
+		send((client) -> List.of(client.handshake(), client.seal(hello(), message(1, "b"))));
+		this.listenerRelease.complete(true);
+		assertOutcome(0, "block", "b");
+		assertThat(this.gaps).containsExactly(OptionalLong.empty());
+	}
+
+	@Test
 	void sequenceNumberIsNotAcceptedTwiceAcrossConnections() throws IOException {
 		send((client) -> List.of(client.handshake(), client.seal(hello(), message(0, "a"))));
 		send((client) -> List.of(client.handshake(), client.seal(hello(), message(0, "a"))));
@@ -196,8 +207,7 @@ class ConnectionSecurityTests {
 			}
 			send((client) -> List.of(client.handshake(), client.seal(hello(), message(0, "a"))));
 			assertThat(delivered()).containsExactly("a");
-			assertThat(this.server.messages().statistics().rejectedConnections() - this.rejectedBefore)
-				.isGreaterThanOrEqualTo(11);
+			assertThat(rejectedConnections()).isGreaterThanOrEqualTo(11);
 		}
 		finally {
 			for (SpecificationClient client : silent) {
@@ -256,12 +266,14 @@ class ConnectionSecurityTests {
 		return this.received;
 	}
 
+	private long rejectedConnections() {
+		return this.server.messages().statistics().rejectedConnections();
+	}
+
 	private void assertOutcome(int rejectedConnections, String... messages) {
-		until(() -> this.server.messages().statistics().rejectedConnections() >= this.rejectedBefore
-				+ rejectedConnections);
+		until(() -> rejectedConnections() >= rejectedConnections);
 		assertThat(delivered()).containsExactly(messages);
-		assertThat(this.server.messages().statistics().rejectedConnections() - this.rejectedBefore)
-			.isEqualTo(rejectedConnections);
+		assertThat(rejectedConnections()).isEqualTo(rejectedConnections);
 	}
 
 }
