@@ -4,7 +4,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.membership.swim.Cancellable;
@@ -21,7 +20,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
  * layer, it must declare a listener interface that the higher layer implements.
  */
 @AnalyzeClasses(packages = "io.membership", importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("slow")
 class LayerTests {
 
 	/**

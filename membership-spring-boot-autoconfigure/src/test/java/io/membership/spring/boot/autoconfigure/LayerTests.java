@@ -9,7 +9,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
@@ -29,7 +28,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * discovery and of exclusive jobs, and the absence of cycles.
  */
 @AnalyzeClasses(packages = "io.membership.spring", importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("slow")
 class LayerTests {
 
 	private static final String ROOT = "io.membership.spring.boot.autoconfigure";
