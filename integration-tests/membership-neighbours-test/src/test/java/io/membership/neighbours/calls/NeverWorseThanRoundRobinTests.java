@@ -1,6 +1,10 @@
 package io.membership.neighbours.calls;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +26,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 /**
  * Sends the same calls to the same servers, through a policy and by plain round robin. A
  * call does not count as failed if a healthy server has received it. The clients use real
  * timeouts. If those end even the round-robin calls to healthy servers, the machine is
- * overloaded, and a failed comparison is repeated at a lower rate.
+ * overloaded, and a failed comparison is repeated at a lower rate. If it then holds, the
+ * test is reported as skipped instead of passed.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
@@ -41,6 +47,10 @@ class NeverWorseThanRoundRobinTests {
 	private static final long CALL_INTERVAL_MILLIS = 12;
 
 	private static final int WARM_UP_CALLS = 20;
+
+	/** Bypasses {@code System.err}, which the build redirects to a file. */
+	private static final PrintStream CONSOLE = new PrintStream(new FileOutputStream(FileDescriptor.err), true,
+			StandardCharsets.UTF_8);
 
 	private final ServiceFleet fleet = new ServiceFleet();
 
@@ -85,19 +95,27 @@ class NeverWorseThanRoundRobinTests {
 	}
 
 	private void compare(Cell cell) throws InterruptedException {
-		for (int attempt = 1;; attempt++) {
-			Measurement measurement = measure(cell, cell.services().get(attempt - 1), attempt * CALL_INTERVAL_MILLIS);
+		List<String> overloadedAttempts = new ArrayList<>();
+		for (String service : cell.services()) {
+			int attempt = overloadedAttempts.size() + 1;
+			Measurement measurement = measure(cell, service, attempt * CALL_INTERVAL_MILLIS);
 			try {
 				verify(cell, measurement);
-				return;
+				break;
 			}
 			catch (AssertionError ex) {
 				if (attempt == cell.services().size()
 						|| measurement.roundRobin().stream().noneMatch(Result::showsOverload)) {
 					throw ex;
 				}
-				System.out.println("The machine was overloaded, so the comparison is repeated");
+				overloadedAttempts.add(ex.getMessage().replaceAll("\\s+", " "));
 			}
+		}
+		if (!overloadedAttempts.isEmpty()) {
+			String message = "The machine was overloaded, and a comparison with round robin held only at a lower rate."
+					+ " It counts as skipped. Failed attempts: " + overloadedAttempts;
+			CONSOLE.println(message);
+			abort(message);
 		}
 	}
 
@@ -129,9 +147,7 @@ class NeverWorseThanRoundRobinTests {
 				lateFailures, afterEjection.size());
 		System.out.println(report);
 
-		// Four standard deviations, because affinity keys choose their instances by
-		// chance
-		assertThat((double) failures).as(report).isLessThanOrEqualTo(limit + 4 * Math.sqrt(limit + 1.0));
+		assertThat(failures).as(report).isLessThanOrEqualTo(limit + margin(cell, limit));
 		if (cell.sickness() == Sickness.NONE) {
 			assertThat(measurement.hasEjected()).as(report).isFalse();
 			assertThat(results.stream()
@@ -148,6 +164,17 @@ class NeverWorseThanRoundRobinTests {
 				.as(report)
 				.isTrue();
 		}
+	}
+
+	/** Returns by how many failures a policy may exceed round robin. */
+	private static long margin(Cell cell, long roundRobinFailures) {
+		if (cell.policy() == Cell.Policy.BOTH_WITH_AFFINITY) {
+			// Four standard deviations, because affinity keys choose instances by chance
+			return (long) (4 * Math.sqrt(roundRobinFailures + 1.0));
+		}
+		// The two rotations begin at different instances. Either can therefore reach the
+		// sick instance once more before the calls or the pause end.
+		return (roundRobinFailures > 0) ? 1 : 0;
 	}
 
 	private CallingApplication prepare(Cell cell, String service) {
