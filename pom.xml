@@ -81,6 +81,7 @@
 		<tests.slow>slow | sweep</tests.slow>
 		<!-- Whether tests with the tag "sweep" try all of their seeds instead of a few -->
 		<tests.all-seeds>false</tests.all-seeds>
+		<tests.support>${maven.multiModuleProjectDirectory}/test-support/java</tests.support>
 
 		<mutation.excludedMethods>toString</mutation.excludedMethods>
 		<mutation.threads>2</mutation.threads>
@@ -221,7 +222,6 @@
 					<version>3.15.0</version>
 					<configuration>
 						<showWarnings>true</showWarnings>
-						<failOnWarning>true</failOnWarning>
 						<annotationProcessorPaths>
 							<path>
 								<groupId>com.google.errorprone</groupId>
@@ -592,6 +592,38 @@
 			</build>
 		</profile>
 		<profile>
+			<!-- Shares sources instead of a jar, which the published POMs would have to name -->
+			<id>test-support</id>
+			<activation>
+				<file>
+					<exists>${basedir}/src/test/java</exists>
+				</file>
+			</activation>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>build-helper-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>test-support</id>
+								<!-- Precedes the format check -->
+								<phase>validate</phase>
+								<goals>
+									<goal>add-test-source</goal>
+								</goals>
+								<configuration>
+									<sources>
+										<source>${tests.support}</source>
+									</sources>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
 			<!-- Inactive with -Dtest, because a named test may be slow or may measure optimized code -->
 			<id>quick</id>
 			<activation>
@@ -634,8 +666,12 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- Runs the format check, Error Prone and NullAway, which adds about two minutes -->
+			<!-- Runs the format check, Error Prone and NullAway, which adds about two minutes. Compiler warnings fail only
+				this build, because a newer JDK can warn about code that works. -->
 			<id>lint</id>
+			<properties>
+				<maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+			</properties>
 			<build>
 				<plugins>
 					<plugin>

@@ -138,6 +138,7 @@
 							<compileSourceRoots>
 								<root>${project.build.testSourceDirectory}</root>
 								<root>${tests.network}</root>
+								<root>${tests.support}</root>
 							</compileSourceRoots>
 						</configuration>
 					</execution>
@@ -239,6 +240,7 @@
 								<configuration>
 									<excludes>
 										<exclude>io/membership/test/**</exclude>
+										<exclude>io/membership/testsupport/**</exclude>
 										<exclude>META-INF/services/**</exclude>
 										<exclude>junit-platform.properties</exclude>
 										<exclude>logback-test.xml</exclude>

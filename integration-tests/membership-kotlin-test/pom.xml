@@ -72,9 +72,6 @@
 				<artifactId>kotlin-maven-plugin</artifactId>
 				<version>${kotlin-compiler.version}</version>
 				<configuration>
-					<args>
-						<arg>-Werror</arg>
-					</args>
 					<jvmTarget>17</jvmTarget>
 				</configuration>
 				<executions>
@@ -87,4 +84,23 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>lint</id>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.jetbrains.kotlin</groupId>
+						<artifactId>kotlin-maven-plugin</artifactId>
+						<configuration>
+							<args>
+								<arg>-Werror</arg>
+							</args>
+						</configuration>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import io.membership.testsupport.Programs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests jumps of the wall clock. Linux namespaces share one wall clock, so libfaketime
@@ -32,8 +32,7 @@ class ClockJumpFaults {
 
 	@Test
 	void clockJumpCausesNoFalseDeathAndNoDelay() throws Exception {
-		Optional<Path> library = library();
-		assumeTrue(library.isPresent(), "libfaketime is not there, which Debian has in its package faketime");
+		Path library = library().orElseGet(() -> Programs.reportMissing("faketime"));
 		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			setClock("+0s");
 			nodes.start(nodes.host(1));
@@ -41,7 +40,7 @@ class ClockJumpFaults {
 			MemberUri stepped = NamespaceCluster.uri(host);
 			nodes.start(host, stepped,
 					nodes.command(stepped)
-						.withVariable("LD_PRELOAD", library.orElseThrow().toString())
+						.withVariable("LD_PRELOAD", library.toString())
 						.withVariable("FAKETIME_TIMESTAMP_FILE", clock().toString())
 						.withVariable("FAKETIME_NO_CACHE", "1")
 						.withVariable("FAKETIME_DONT_FAKE_MONOTONIC", "1")

@@ -8,6 +8,7 @@ import java.util.List;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.process.JavaCommand;
+import io.membership.testsupport.Programs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,7 +25,7 @@ class Ipv6Faults {
 	@ParameterizedTest(name = "IPv4: {0}, UDP: {1}")
 	@CsvSource({ "false, accept", "false, drop", "true, accept", "true, drop" })
 	void membersJoinOpenLifelinesAndDetectFailure(boolean hasIpv4, String udp) throws Exception {
-		UdpFirewallLayout.assumeAvailable();
+		Programs.require("nft");
 		MemberUri seed = MemberUri.of("fd77::1", 3301);
 		MemberUri chosen = MemberUri.of(new InetSocketAddress(hasIpv4 ? "10.77.0.2" : "fd77::2", 3301));
 		MemberUri named = MemberUri.of("both", 3301);

@@ -3,6 +3,7 @@ package io.membership.faults;
 import java.io.IOException;
 import java.util.Locale;
 
+import io.membership.testsupport.Programs;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -18,13 +19,14 @@ final class NamespacesCondition implements ExecutionCondition {
 		if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
 			return ConditionEvaluationResult.disabled("Network namespaces exist on Linux only");
 		}
+		Programs.require("ip");
 		try (NamespaceNetwork network = new NamespaceNetwork()) {
 			network.host(1);
 			return ConditionEvaluationResult.enabled("Network namespaces can be created");
 		}
 		catch (IOException ex) {
 			return ConditionEvaluationResult
-				.disabled("Network namespaces cannot be created, which takes root and iproute2: " + ex.getMessage());
+				.disabled("Network namespaces cannot be created, which takes root: " + ex.getMessage());
 		}
 	}
 

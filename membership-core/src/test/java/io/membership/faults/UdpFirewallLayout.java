@@ -3,7 +3,7 @@ package io.membership.faults;
 import java.io.IOException;
 import java.util.function.BiPredicate;
 
-import static org.junit.jupiter.api.Assumptions.abort;
+import io.membership.testsupport.Programs;
 
 /**
  * Firewall layouts that block UDP between selected hosts.
@@ -18,7 +18,7 @@ public enum UdpFirewallLayout {
 	 * @param verdict {@code drop} or {@code reject}
 	 */
 	public void apply(NamespaceNetwork network, int size, String hook, String verdict) throws IOException {
-		assumeAvailable();
+		Programs.require("nft");
 		BiPredicate<Integer, Integer> isBlocked = (one, other) -> switch (this) {
 			case NOWHERE -> false;
 			case PAIR -> Math.abs(one - other) == size - 1;
@@ -35,15 +35,6 @@ public enum UdpFirewallLayout {
 				}
 			}
 			network.host(host).nft(rules.toString());
-		}
-	}
-
-	static void assumeAvailable() {
-		try {
-			SystemCommand.run("nft", "--version");
-		}
-		catch (IOException ex) {
-			abort("nftables is required: " + ex.getMessage());
 		}
 	}
 

@@ -7,20 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
 
 /**
- * Finds, runs and installs external programs for the benchmarks.
+ * Runs and installs external programs for the benchmarks.
  */
 public final class ExternalPrograms {
 
 	private ExternalPrograms() {
-	}
-
-	/** Whether a program is on the {@code PATH}. */
-	static boolean isInstalled(String program) {
-		return Stream.of(System.getenv("PATH").split(":", -1))
-			.anyMatch((directory) -> Files.isExecutable(Path.of(directory, program)));
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import io.membership.process.ChildProcess;
+import io.membership.testsupport.Programs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ final class MemberlistEngine implements BenchmarkedEngine {
 
 	@Override
 	public @Nullable String unavailableReason() {
-		if (!ExternalPrograms.isInstalled("go")) {
+		if (Programs.find("go").isEmpty()) {
 			return "there is no Go compiler";
 		}
 		return Files.isDirectory(Path.of(SOURCES, "src/github.com/hashicorp/memberlist")) ? null

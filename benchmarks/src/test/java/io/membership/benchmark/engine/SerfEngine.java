@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import io.membership.testsupport.Programs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class SerfEngine implements BenchmarkedEngine {
 
 	@Override
 	public @Nullable String unavailableReason() {
-		return ExternalPrograms.isInstalled("serf") ? null : "`serf` is not installed";
+		return Programs.find("serf").isPresent() ? null : "`serf` is not installed";
 	}
 
 	@Override

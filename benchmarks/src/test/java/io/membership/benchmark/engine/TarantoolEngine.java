@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.membership.process.ChildProcess;
+import io.membership.testsupport.Programs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,7 @@ final class TarantoolEngine implements BenchmarkedEngine {
 
 	@Override
 	public @Nullable String unavailableReason() {
-		if (!ExternalPrograms.isInstalled("tarantool")) {
+		if (Programs.find("tarantool").isEmpty()) {
 			return "Tarantool is not installed";
 		}
 		if (this.directory.isEmpty()) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.membership.testsupport.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,7 +45,7 @@ class AlertRulesTests {
 	@MethodSource("situations")
 	@Timeout(300)
 	void onlyAFailureRaisesAnAlertAndItEndsWithItsCause(Situation situation, @TempDir Path folder) throws IOException {
-		Promtool.assumeInstalled();
+		Programs.require("promtool");
 		Map<String, Set<String>> alerts;
 		try (MonitoredCluster cluster = new MonitoredCluster()) {
 			cluster.run(Duration.ofMinutes(1));
@@ -82,8 +83,6 @@ class AlertRulesTests {
 
 	@Test
 	void writtenSeriesCoverScrapeSetupsLabelsAndTiming(@TempDir Path folder) throws IOException {
-		Promtool.assumeInstalled();
-
 		assertThat(Promtool.run(Files.readString(Path.of("src", "test", "resources", "alerts-tests.yml")), folder))
 			.contains("SUCCESS");
 	}

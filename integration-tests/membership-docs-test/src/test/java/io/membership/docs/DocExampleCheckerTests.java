@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.membership.testsupport.Programs;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
  * Tests that {@link DocExampleChecker} detects invalid examples.
@@ -67,7 +67,9 @@ class DocExampleCheckerTests {
 
 	@Test
 	void findsShellSyntaxError() throws Exception {
-		assumeThat(ShellExampleChecker.works("bash")).as("Bash is installed").isTrue();
+		if (!ShellExampleChecker.works("bash")) {
+			Programs.reportMissing("bash");
+		}
 		assertThat(examples.problems(example("shell", "echo \"\"", "", ""))).isEmpty();
 		assertThat(examples.problems(example("shell", "echo \"", "", ""))).isNotEmpty();
 	}

@@ -1,6 +1,5 @@
 package io.membership.exclusive;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -13,10 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
+import io.membership.testsupport.Programs;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +43,7 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private final String address;
 
-	private final Path folder = Files.createTempDirectory("membership-database");
+	private final Path folder;
 
 	private final int port;
 
@@ -59,8 +57,13 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private int clientPort;
 
-	/** Initializes a server for the given listen address, without starting it. */
+	/**
+	 * Initializes a server for the given listen address, without starting it. Ends the
+	 * test if the product is not installed.
+	 */
 	public DatabaseServer(Product product, String address) throws IOException {
+		product.requireInstallation();
+		this.folder = Files.createTempDirectory("membership-database");
 		this.product = product;
 		this.address = address;
 		this.port = freePort();
@@ -186,7 +189,7 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private Process launch(String line) throws IOException {
 		List<String> command = new ArrayList<>(List.of(line.split(" ")));
-		command.set(0, find(command.get(0)).orElseThrow().toString());
+		command.set(0, find(command.get(0)).toString());
 		if (System.getProperty("user.name").equals("root")) {
 			// The servers refuse to run as root
 			command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
@@ -197,17 +200,8 @@ public final class DatabaseServer implements AutoCloseable {
 			.start();
 	}
 
-	private static Optional<Path> find(String program) {
-		Stream<String> debian = Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
-			.flatMap(Stream::of)
-			.map((version) -> version + "/bin");
-		return Stream
-			.concat(Stream.of((System.getenv("PATH") + File.pathSeparator + "/usr/sbin").split(File.pathSeparator)),
-					debian)
-			.map((folder) -> Path.of(folder, program))
-			.filter(Files::isExecutable)
-			.filter((path) -> !program.equals("mysqld") || isMySql(path))
-			.findFirst();
+	private static Path find(String program) {
+		return Programs.require(program, (path) -> !program.equals("mysqld") || isMySql(path));
 	}
 
 	/**
@@ -267,12 +261,12 @@ public final class DatabaseServer implements AutoCloseable {
 
 		POSTGRESQL, MARIADB, MYSQL;
 
-		public boolean isInstalled() {
-			return find(switch (this) {
+		private void requireInstallation() {
+			find(switch (this) {
 				case POSTGRESQL -> "initdb";
 				case MARIADB -> "mariadbd";
 				case MYSQL -> "mysqld";
-			}).isPresent();
+			});
 		}
 
 	}

@@ -19,7 +19,6 @@ import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.Lease;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,7 +85,6 @@ class TaskRecoveryTests {
 
 	@BeforeAll
 	static void start() throws IOException {
-		Assumptions.assumeTrue(DatabaseServer.Product.POSTGRESQL.isInstalled(), "PostgreSQL is not installed");
 		server = new DatabaseServer(DatabaseServer.Product.POSTGRESQL, "127.0.0.1").start();
 		jdbc = new JdbcTemplate(new SingleConnectionDataSource(server.url("127.0.0.1"), true));
 		jdbc.execute("CREATE TABLE item (id INT)");

@@ -15,7 +15,6 @@ import io.membership.Membership;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,7 +32,6 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests the dashboard behind a real, buffering nginx with a path prefix.
  */
-@EnabledIf(value = "io.membership.neighbours.NginxProcess#isInstalled", disabledReason = "nginx is not installed")
 @Timeout(60)
 @Tag("slow")
 class DashboardBehindNginxTests {

@@ -1,6 +1,5 @@
 package io.membership.neighbours;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,9 +8,8 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Optional;
-import java.util.stream.Stream;
+
+import io.membership.testsupport.Programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -53,28 +51,13 @@ final class NginxProcess implements AutoCloseable {
 		this.port = port;
 	}
 
-	static boolean isInstalled() {
-		return program().isPresent();
-	}
-
-	/**
-	 * Finds nginx on the {@code PATH} or in {@code /usr/sbin}, which is often missing
-	 * from it.
-	 */
-	private static Optional<Path> program() {
-		return Stream.concat(Arrays.stream(System.getenv("PATH").split(File.pathSeparator)), Stream.of("/usr/sbin"))
-			.map((folder) -> Path.of(folder, "nginx"))
-			.filter(Files::isExecutable)
-			.findFirst();
-	}
-
 	/** Starts a proxy that maps {@code /ops/} to the application's root. */
 	static NginxProcess start(Path folder, String applicationPort) throws IOException {
 		int port = freePort();
 		Path configuration = folder.resolve("nginx.conf");
 		Files.writeString(configuration, CONFIGURATION.formatted(folder, port, Integer.parseInt(applicationPort)));
 		Path output = folder.resolve("output.log");
-		Process process = new ProcessBuilder(program().orElseThrow().toString(), "-p", folder.toString(), "-c",
+		Process process = new ProcessBuilder(Programs.require("nginx").toString(), "-p", folder.toString(), "-c",
 				configuration.toString())
 			.redirectErrorStream(true)
 			.redirectOutput(output.toFile())

@@ -1,6 +1,5 @@
 package io.membership.neighbours;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -21,10 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.membership.testsupport.Programs;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
  * Runs a real Prometheus with the documented alert rules at 15 times normal speed. It
@@ -54,9 +52,8 @@ final class PrometheusProcess implements AutoCloseable {
 		this.process = process;
 	}
 
-	/** Starts Prometheus, or skips the test if it is not installed. */
 	static PrometheusProcess start(Path folder, String user, String password) throws IOException {
-		assumeInstalled("prometheus");
+		Path prometheus = Programs.require("prometheus");
 		int port = freePort();
 		Path targets = Files.writeString(folder.resolve("targets.json"), "[]");
 		Files.writeString(folder.resolve("alerts.yml"), DURATION.matcher(Files.readString(RULES))
@@ -70,19 +67,13 @@ final class PrometheusProcess implements AutoCloseable {
 				    basic_auth: { username: %s, password: %s }
 				    file_sd_configs: [ { files: [ targets.json ], refresh_interval: 1s } ]
 				""".formatted(user, password));
-		Process process = new ProcessBuilder("prometheus", "--config.file=" + folder.resolve("prometheus.yml"),
+		Process process = new ProcessBuilder(prometheus.toString(), "--config.file=" + folder.resolve("prometheus.yml"),
 				"--storage.tsdb.path=" + folder.resolve("data"), "--web.listen-address=127.0.0.1:" + port,
 				"--log.level=warn")
 			.redirectErrorStream(true)
 			.redirectOutput(Redirect.INHERIT)
 			.start();
 		return new PrometheusProcess(URI.create("http://127.0.0.1:" + port), targets, process);
-	}
-
-	/** Skips the test if a program from the {@code prometheus} package is missing. */
-	static void assumeInstalled(String program) {
-		assumeThat(System.getenv("PATH").split(File.pathSeparator)).as("%s is not in the PATH", program)
-			.anyMatch((folder) -> Files.isExecutable(Path.of(folder, program)));
 	}
 
 	static int freePort() throws IOException {

@@ -10,7 +10,6 @@ import io.membership.spring.boot.autoconfigure.messages.MembershipMessagesAutoCo
 import io.membership.spring.boot.messages.ClusterMessages;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +31,6 @@ import org.springframework.web.bind.annotation.RestController;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the WebFlux stream of a topic behind a real, buffering nginx. */
-@EnabledIf(value = "io.membership.neighbours.NginxProcess#isInstalled", disabledReason = "nginx is not installed")
 @Timeout(60)
 @Tag("slow")
 class TopicStreamBehindNginxTests {

@@ -5,7 +5,6 @@ import java.util.UUID;
 
 import io.membership.exclusive.DatabaseServer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -32,7 +31,6 @@ final class TestDatabaseFactory implements AutoCloseable {
 			return new TestDatabaseFactory(vendor, null);
 		}
 		DatabaseServer.Product product = DatabaseServer.Product.valueOf(vendor.name());
-		Assumptions.assumeTrue(product.isInstalled(), product + " is not installed");
 		return new TestDatabaseFactory(vendor, new DatabaseServer(product, HOST).start());
 	}
 

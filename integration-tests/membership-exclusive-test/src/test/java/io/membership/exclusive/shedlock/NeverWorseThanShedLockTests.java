@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import io.membership.exclusive.DatabaseServer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +58,6 @@ class NeverWorseThanShedLockTests {
 
 	@BeforeEach
 	void startDatabase() throws IOException {
-		Assumptions.assumeTrue(DatabaseServer.Product.POSTGRESQL.isInstalled(), "PostgreSQL is not installed");
 		this.server = new DatabaseServer(DatabaseServer.Product.POSTGRESQL, "127.0.0.1").start();
 		jdbc("postgres").execute("CREATE USER holder SUPERUSER; CREATE USER other SUPERUSER");
 		for (Library library : Library.values()) {

@@ -1,15 +1,12 @@
 package io.membership.neighbours.stomp;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
+import io.membership.testsupport.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.WindowType;
@@ -22,7 +19,6 @@ import org.springframework.messaging.simp.SimpMessagingTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests two users in a headless Chromium, over WebSocket and over SockJS polling. */
-@EnabledIf(value = "isBrowserInstalled", disabledReason = "Chromium or chromedriver is not installed")
 @Timeout(120)
 @Tag("slow")
 class StompBrowserTests {
@@ -67,31 +63,15 @@ class StompBrowserTests {
 
 	private static ChromeDriver startBrowser(Path profile) {
 		ChromeOptions options = new ChromeOptions();
-		options.setBinary(findChromium().orElseThrow());
+		options.setBinary(Programs.require("chromium", "chromium-browser", "google-chrome").toFile());
 		options.addArguments("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
 				"--disable-background-networking", "--disable-component-update", "--disable-sync",
 				"--disable-dev-shm-usage", "--user-data-dir=" + profile);
 		return new ChromeDriver(
-				new ChromeDriverService.Builder().usingDriverExecutable(find("chromedriver").orElseThrow())
+				new ChromeDriverService.Builder().usingDriverExecutable(Programs.require("chromedriver").toFile())
 					.usingAnyFreePort()
 					.build(),
 				options);
-	}
-
-	static boolean isBrowserInstalled() {
-		return findChromium().isPresent() && find("chromedriver").isPresent();
-	}
-
-	private static Optional<File> findChromium() {
-		return find("chromium", "chromium-browser", "google-chrome");
-	}
-
-	private static Optional<File> find(String... names) {
-		String path = System.getenv().getOrDefault("PATH", "");
-		return Stream.of(names)
-			.flatMap((name) -> Stream.of(path.split(File.pathSeparator)).map((folder) -> new File(folder, name)))
-			.filter(File::canExecute)
-			.findFirst();
 	}
 
 }

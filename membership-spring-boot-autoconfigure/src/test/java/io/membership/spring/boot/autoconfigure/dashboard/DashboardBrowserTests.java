@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -57,8 +56,6 @@ import static org.mockito.Mockito.mock;
  * Tests the dashboard in a headless Chromium.
  */
 @TestInstance(Lifecycle.PER_CLASS)
-@EnabledIf(value = "io.membership.spring.boot.autoconfigure.dashboard.HeadlessBrowser#isInstalled",
-		disabledReason = "chromium or chromedriver is not in the PATH")
 @Timeout(120)
 @Tag("slow")
 class DashboardBrowserTests {
@@ -77,12 +74,12 @@ class DashboardBrowserTests {
 
 	@BeforeAll
 	void start() {
+		this.browser = HeadlessBrowser.start();
 		this.cluster = new StubCluster();
 		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.cluster);
 		ExclusiveWork work = mock(ExclusiveWork.class);
 		given(work.status()).willAnswer((call) -> this.works.get());
 		this.application.getBeanFactory().registerSingleton("work", work);
-		this.browser = HeadlessBrowser.start();
 		this.browser.resize(1280, 860);
 		this.cluster.grow(SIZE);
 		MembershipHistory history = this.application.getBean(MembershipHistory.class);
@@ -91,9 +88,11 @@ class DashboardBrowserTests {
 
 	@AfterAll
 	void stop() {
-		this.browser.close();
-		this.application.close();
-		this.cluster.close();
+		if (this.browser != null) {
+			this.browser.close();
+			this.application.close();
+			this.cluster.close();
+		}
 	}
 
 	@BeforeEach

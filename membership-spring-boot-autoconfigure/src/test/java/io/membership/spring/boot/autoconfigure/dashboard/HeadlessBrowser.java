@@ -1,14 +1,12 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
+import io.membership.testsupport.Programs;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -44,22 +42,9 @@ final class HeadlessBrowser implements AutoCloseable {
 		this.driver = new ChromeDriver(service, options);
 	}
 
-	/** Returns whether Chromium and its driver are installed. */
-	static boolean isInstalled() {
-		return find("chromium", "chromium-browser", "google-chrome").isPresent() && find("chromedriver").isPresent();
-	}
-
 	static HeadlessBrowser start() {
-		return new HeadlessBrowser(find("chromium", "chromium-browser", "google-chrome").orElseThrow(),
-				find("chromedriver").orElseThrow());
-	}
-
-	private static Optional<Path> find(String... names) {
-		String path = System.getenv().getOrDefault("PATH", "");
-		return Stream.of(names)
-			.flatMap((name) -> Stream.of(path.split(File.pathSeparator)).map((folder) -> Path.of(folder, name)))
-			.filter(Files::isExecutable)
-			.findFirst();
+		return new HeadlessBrowser(Programs.require("chromium", "chromium-browser", "google-chrome"),
+				Programs.require("chromedriver"));
 	}
 
 	ChromeDriver driver() {

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.jdbc;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
@@ -8,32 +7,23 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.membership.testsupport.Programs;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.util.FileSystemUtils;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 /**
  * A real PostgreSQL server with an empty database, on a free loopback port.
  */
 final class PostgreSqlServer implements AutoCloseable {
-
-	/**
-	 * The directory under which Debian installs each PostgreSQL version. It is not on the
-	 * {@code PATH}.
-	 */
-	private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
 	/** The user that runs the server, because PostgreSQL refuses to run as root. */
 	private static final String USER = "postgres";
@@ -57,8 +47,7 @@ final class PostgreSqlServer implements AutoCloseable {
 	 * installed.
 	 */
 	static PostgreSqlServer create() throws IOException, InterruptedException {
-		List<Path> folders = folders().filter((folder) -> Files.isExecutable(folder.resolve("initdb"))).toList();
-		assumeThat(folders).as("initdb is not installed").isNotEmpty();
+		Path programs = Programs.require("initdb").getParent();
 		Path folder = Files.createTempDirectory("membership-postgresql");
 		if (isRoot()) {
 			Files.setOwner(folder, folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
@@ -67,23 +56,13 @@ final class PostgreSqlServer implements AutoCloseable {
 		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			port = socket.getLocalPort();
 		}
-		PostgreSqlServer database = new PostgreSqlServer(folders.get(0), folder, port);
+		PostgreSqlServer database = new PostgreSqlServer(programs, folder, port);
 		Process creation = database.run("initdb", "--auth=trust", "--username=" + USER, "--no-sync",
 				"--pgdata=" + folder.resolve("data"));
 		if (creation.waitFor() != 0) {
 			throw new IOException("initdb failed");
 		}
 		return database;
-	}
-
-	private static Stream<Path> folders() throws IOException {
-		Stream<Path> path = Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
-		if (!Files.isDirectory(DEBIAN)) {
-			return path;
-		}
-		try (Stream<Path> versions = Files.list(DEBIAN)) {
-			return Stream.concat(path, versions.map((version) -> version.resolve("bin")).toList().stream());
-		}
 	}
 
 	private static boolean isRoot() {
