@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 final class SharedInstances implements BeforeEachCallback, AfterEachCallback {
 
 	/** Whether the tests with load use their full sizes, which takes minutes. */
-	static final boolean FULL_SIZE = Boolean.getBoolean("membership.stomp-test.full-size");
+	static final boolean FULL_SIZE = Boolean.getBoolean("tests.exhaustive");
 
 	private static final String TOPIC = "membership.stomp/shop";
 
