@@ -85,4 +85,7 @@ nav:
       - maintainers/load-balancing.md
       - maintainers/features.md
       - maintainers/simulator.md
+      - maintainers/testing.md
       - maintainers/measuring.md
+      - maintainers/compatibility.md
+      - maintainers/releasing.md

@@ -23,12 +23,17 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          # The last version is the default
+          java-version: |
+            25
+            17
           cache: maven
       # The fault injection tests need root to create network namespaces. MAVEN_OPTS makes root use the cached
       # repository in the runner's home directory.
       - name: Run all tests
-        run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
+        run: >-
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64"
+          "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
       - name: Restore file ownership for the cache and the reports
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" "$HOME/.m2" .
@@ -68,7 +73,7 @@ jobs:
   # The other versions that docs/platforms.md names
   matrix:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -86,10 +91,16 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      # The script needs root to install the programs of the slow tests
       - name: Run ${{ matrix.steps }}
         env:
           STEPS: ${{ matrix.steps }}
-        run: JDK25_HOME="$JAVA_HOME" .ci/matrix "$STEPS"
+        run: >-
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME"
+          "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/matrix "$STEPS"
+      - name: Restore file ownership for the cache
+        if: always()
+        run: sudo chown -R "$(id -u):$(id -g)" "$HOME/.m2" .
 
   site:
     runs-on: ubuntu-24.04

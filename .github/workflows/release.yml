@@ -1,4 +1,4 @@
-# Builds the tag v1.0.0 as version 1.0.0. "Release" in CONTRIBUTING.md describes the variables and the secrets.
+# Builds the tag v1.0.0 as version 1.0.0. docs/maintainers/releasing.md describes the variables and the secrets.
 name: Release
 
 on:
@@ -9,7 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  exhaustive:
+    uses: ./.github/workflows/exhaustive.yml
+
   release:
+    needs: exhaustive
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
