@@ -607,8 +607,6 @@
 						<executions>
 							<execution>
 								<id>test-support</id>
-								<!-- Precedes the format check -->
-								<phase>validate</phase>
 								<goals>
 									<goal>add-test-source</goal>
 								</goals>

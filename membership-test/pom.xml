@@ -57,6 +57,17 @@
 				<groupId>org.moditect</groupId>
 				<artifactId>moditect-maven-plugin</artifactId>
 			</plugin>
+			<plugin>
+				<!-- Only this module formats the sources that all modules share -->
+				<groupId>io.spring.javaformat</groupId>
+				<artifactId>spring-javaformat-maven-plugin</artifactId>
+				<configuration>
+					<testSourceDirectories>
+						<directory>${project.build.testSourceDirectory}</directory>
+						<directory>${tests.support}</directory>
+					</testSourceDirectories>
+				</configuration>
+			</plugin>
 		</plugins>
 	</build>
 

@@ -52,7 +52,9 @@ public final class Programs {
 		return Assumptions.abort(name + " is not installed");
 	}
 
-	/** Also searches Debian's directories for servers, which are often not on the path. */
+	/**
+	 * Also searches Debian's directories for servers, which are often not on the path.
+	 */
 	private static Stream<Path> installations(String name) {
 		Stream<String> path = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator));
 		Stream<String> postgreSql = Stream.ofNullable(new File("/usr/lib/postgresql").listFiles())
