@@ -55,9 +55,13 @@ class AddressBookTests {
 	final CapturedLog log = new CapturedLog(AddressBook.class);
 
 	@AfterEach
-	void close() {
+	void close() throws InterruptedException {
 		this.names.releaseAll();
 		this.book.close();
+		// A lookup that outlives this test would write to the log of the next one
+		for (Thread thread : this.names.threads) {
+			thread.join();
+		}
 	}
 
 	@Test

@@ -576,8 +576,10 @@ class MembershipFacadeTests {
 
 		@Test
 		void contactsPreviouslyKnownMembers() throws InterruptedException {
-			Membership other = started();
-			Membership node = started();
+			// The refutation of a suspicion would also raise the incarnation
+			MembershipOptions options = FAST.toBuilder().suspicionEnabled(false).build();
+			Membership other = add(builder().options(options).start());
+			Membership node = add(builder().options(options).start());
 			node.addMember(other.myself().uri());
 			awaitMember(other, node.myself().uri(), MemberStatus.ALIVE);
 			node.leave();
@@ -689,7 +691,7 @@ class MembershipFacadeTests {
 
 		@Test
 		void eventsContinueFromTheSubscriptionSnapshot() throws InterruptedException {
-			Membership node = started();
+			Membership node = add(builder().options(LONG_TIMEOUTS).start());
 			node.addMember(uri(1));
 			Subscription subscription = node.subscribe(events()::add);
 			node.addMember(uri(2));

@@ -19,6 +19,7 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +38,8 @@ class RejoinTests {
 
 	/**
 	 * Incarnations start at 1 without the identity extension, which makes them
-	 * predictable.
+	 * predictable. Suspicion is off, because a node that stalls on a busy machine would
+	 * refute it with a new incarnation.
 	 */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.extensions(EnumSet.complementOf(EnumSet.of(MembershipExtension.IDENTITY)))
@@ -45,6 +47,7 @@ class RejoinTests {
 		.ackTimeout(Duration.ofMillis(20))
 		.antiEntropyPeriod(Duration.ofMillis(400))
 		.suspectTimeout(Duration.ofMillis(200))
+		.suspicionEnabled(false)
 		.build();
 
 	@TempDir
@@ -80,7 +83,9 @@ class RejoinTests {
 		long incarnation = crashing.myself().incarnation();
 		await(() -> read(crashing).contains("self " + uri + " " + incarnation + "\n") && hasSaved(crashing, 2));
 		crashing.crash();
+		cluster.get(0).updateOptions((options) -> options.suspicionEnabled(true));
 		await(() -> cluster.get(0).member(uri).orElseThrow().status() == MemberStatus.DEAD);
+		cluster.get(0).updateOptions((options) -> options.suspicionEnabled(false));
 		Membership back = restarted(uri.port());
 		await(() -> cluster.get(0).member(uri).orElseThrow().status() == MemberStatus.ALIVE);
 		assertThat(cluster.get(0).member(uri).orElseThrow().incarnation()).isEqualTo(incarnation + 1);
@@ -228,11 +233,11 @@ class RejoinTests {
 	}
 
 	private static void await(BooleanSupplier condition) {
-		long begin = System.nanoTime();
-		while (!condition.getAsBoolean()) {
-			assertThat(System.nanoTime() - begin).isLessThan(Duration.ofSeconds(20).toNanos());
-			Thread.onSpinWait();
-		}
+		Awaitility.await()
+			.atMost(Duration.ofSeconds(20))
+			.pollInterval(Duration.ofMillis(1))
+			.pollInSameThread()
+			.until(condition::getAsBoolean);
 	}
 
 }

@@ -151,9 +151,8 @@ class RunningNodeTests {
 				protocol.appear(1, running.format().emptyPayload());
 				protocol.begin();
 				protocol.probe(uri, (result) -> this.log.add(result.getClass().getSimpleName()));
-				return true;
+				return answerLate(running, peer);
 			});
-			running.call((protocol) -> answerLate(running, peer));
 			String result = next();
 			while (!result.equals("Alive") && !result.equals("NoResponse")) {
 				result = next();

@@ -69,7 +69,7 @@ class SeedMemberListClientTests {
 		Encryption encryption = encrypted ? Encryption.of(MembershipCipher.AES_256_GCM, KEY) : Encryption.NONE;
 		Membership seed = start(builder().encryption(encryption));
 		Membership other = start(builder().encryption(encryption).seeds(seed.myself().uri()).payload("name", "other"));
-		await().until(() -> alive(seed) == 2);
+		await().until(() -> alive(seed) == 2 && alive(other) == 2);
 
 		assertThat(builder().encryption(encryption)
 			.seeds(seed.myself().uri())

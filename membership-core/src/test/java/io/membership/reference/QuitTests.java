@@ -94,6 +94,9 @@ class QuitTests {
 	@Test
 	@Order(5)
 	void quitBeforeANameIsResolved() throws IOException {
+		// A periodic PING could precede the LEAVE
+		servers.node(1).stop();
+		servers.node(1).restart(PASSIVE);
 		try (SilentUdpPort peer = new SilentUdpPort(0)) {
 			servers.node(1).membership().addMember(peer.uri());
 

@@ -25,7 +25,11 @@ class SubscribeTests {
 	@Test
 	@Order(1)
 	void testSubscribe() {
-		servers.all().forEach(TarantoolStyleNode::relaxTimeouts);
+		// On a busy machine, a late ACK would cause a suspicion, which is a change
+		for (TarantoolStyleNode node : servers.all()) {
+			node.stop();
+			node.restart(TarantoolStyleNode.TUNED.toBuilder().suspicionEnabled(false).build());
+		}
 		servers.node(1).membership().addMember(servers.node(2).uri());
 
 		try (MembershipEventQueue changes = new MembershipEventQueue(servers.node(1).membership())) {

@@ -19,6 +19,7 @@ import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import io.membership.node.state.ErrorReporter;
 import io.membership.test.CapturedLog;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -151,6 +152,8 @@ class PublishedEventDispatcherTests {
 		this.dispatcher.shutdown().await(TIMEOUT);
 		this.dispatcher.start("node");
 		publish("b");
+		// A shutdown by the test waits for nothing if the listener's came first
+		Awaitility.await().atMost(TIMEOUT.dividedBy(2)).until(() -> this.received.size() == 2);
 		assertReceived("a", "b");
 	}
 

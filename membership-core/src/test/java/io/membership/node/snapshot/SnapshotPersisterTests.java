@@ -56,6 +56,7 @@ class SnapshotPersisterTests {
 
 	@Test
 	void shutdownWithoutAFinalSnapshotWritesNothing() {
+		this.persister = new SnapshotPersister(this.path, this.failures, Duration.ofHours(1), WRITE_INTERVAL);
 		this.persister.start(THREAD, () -> snapshot(1));
 		this.persister.stop(null);
 		this.persister.await();

@@ -52,7 +52,7 @@ class LivePropertyRefreshTests {
 
 	@BeforeEach
 	void start() throws IOException {
-		this.peer = this.cluster.start();
+		this.peer = this.cluster.start(LoopbackCluster.builderWithoutSuspicion());
 		write("membership.payload.zone=a");
 		this.application = TestApplication
 			.builder(WebApplicationType.NONE, "test.needs=cloud", "membership.seeds=" + this.peer.myself().uri(),

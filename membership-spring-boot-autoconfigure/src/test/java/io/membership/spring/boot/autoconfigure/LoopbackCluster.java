@@ -65,6 +65,14 @@ public final class LoopbackCluster implements AutoCloseable {
 	}
 
 	/**
+	 * Returns a builder for a node that suspects no member, however busy the machine is.
+	 * @return a builder with a free port and short periods
+	 */
+	public static MembershipBuilder builderWithoutSuspicion() {
+		return builder().options(OPTIONS.toBuilder().suspicionEnabled(false).build());
+	}
+
+	/**
 	 * Starts a node with the default settings. It is closed with this cluster.
 	 * @return the node
 	 */

@@ -18,12 +18,10 @@ import io.membership.Membership;
 import io.membership.PublishedEventListener;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,9 +54,9 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for the rolling refresh, with real nodes.
+ * Tests for the rolling refresh, with real nodes. Each test has its own, because the
+ * release of a lock can arrive after the refresh has returned.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RollingRefreshCoordinatorTests {
 
 	private final LoopbackCluster cluster = new LoopbackCluster();
@@ -72,14 +70,15 @@ class RollingRefreshCoordinatorTests {
 	private final List<Integer> refreshed = new CopyOnWriteArrayList<>();
 
 	/** Runs during the refresh of each instance, and receives the instance's number. */
-	private volatile IntConsumer duringRefresh;
+	private volatile IntConsumer duringRefresh = (number) -> {
+	};
 
 	/** Tests whether the {@code @RefreshScope} bean of an instance cannot be created. */
 	private volatile IntPredicate isBeanBroken = (number) -> false;
 
 	private volatile boolean unhealthy;
 
-	@BeforeAll
+	@BeforeEach
 	void start() {
 		List<Membership> nodes = Stream.generate(this::startNode)
 			.limit(5)
@@ -135,16 +134,7 @@ class RollingRefreshCoordinatorTests {
 		};
 	}
 
-	@BeforeEach
-	void reset() {
-		this.refreshed.clear();
-		this.unhealthy = false;
-		this.isBeanBroken = (number) -> false;
-		this.duringRefresh = (number) -> {
-		};
-	}
-
-	@AfterAll
+	@AfterEach
 	void stop() {
 		this.instances.forEach(ConfigurableApplicationContext::close);
 		this.cluster.close();

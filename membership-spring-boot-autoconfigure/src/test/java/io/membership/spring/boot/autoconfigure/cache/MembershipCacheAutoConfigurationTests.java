@@ -75,11 +75,11 @@ class MembershipCacheAutoConfigurationTests {
 				prices.evict(1);
 				await().until(() -> cached(other, 1) == null);
 				assertThat(cached(other, 2)).isEqualTo(2);
-				remote.find(1);
+				load(other, 1);
 				prices.replace(1);
 				await().until(() -> cached(other, 1) == null);
 				assertThat(cached(context, 1)).isNotNull();
-				remote.find(1);
+				load(other, 1);
 				prices.clear();
 				await().until(() -> cached(other, 1) == null && cached(other, 2) == null);
 				assertThat(this.cluster.events()).hasSize(3);
@@ -302,6 +302,14 @@ class MembershipCacheAutoConfigurationTests {
 
 	private static Cache cache(ApplicationContext context) {
 		return context.getBean(CacheManager.class).getCache("prices");
+	}
+
+	/** Repeats the call, because a cache stores nothing while an eviction is overdue. */
+	private static void load(ApplicationContext context, int key) {
+		await().until(() -> {
+			context.getBean(Prices.class).find(key);
+			return cached(context, key) != null;
+		});
 	}
 
 	private static Object cached(ApplicationContext context, int key) {

@@ -59,6 +59,8 @@ class LoadBalancerIntegrationTests {
 				Client beans = client.getBean(Client.class);
 				LoadBalancerClient loadBalancer = client.getBean(LoadBalancerClient.class);
 				Awaitility.await().until(() -> chosen(loadBalancer), Set.of(8081, 8082, 8083)::equals);
+				// A busy machine may have caused a suspicion during startup
+				beans.chosenAtEvent.clear();
 				victim.crash();
 				assertThat(beans.chosenAtEvent.poll(30, TimeUnit.SECONDS)).containsExactlyInAnyOrder(8082, 8083);
 				assertThat(chosen(loadBalancer)).containsExactlyInAnyOrder(8082, 8083);
@@ -133,7 +135,7 @@ class LoadBalancerIntegrationTests {
 
 	private static Membership service(LoopbackCluster cluster, int port, Membership... seeds) {
 		String[] uris = Arrays.stream(seeds).map((seed) -> seed.myself().uri().toString()).toArray(String[]::new);
-		return cluster.start(LoopbackCluster.builder()
+		return cluster.start(LoopbackCluster.builderWithoutSuspicion()
 			.seeds(uris)
 			.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "orders", "p", port)));
 	}

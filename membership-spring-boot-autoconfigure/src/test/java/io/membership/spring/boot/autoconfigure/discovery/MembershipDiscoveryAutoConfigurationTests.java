@@ -358,6 +358,7 @@ class MembershipDiscoveryAutoConfigurationTests {
 				.run((context) -> {
 					Listeners listeners = context.getBean(Listeners.class);
 					Awaitility.await().until(() -> listeners.heartbeats, List.of(1L)::equals);
+					Awaitility.await().until(() -> listeners.foundAtStatusChange.size() == 2);
 					peer.leave();
 					Awaitility.await().until(() -> listeners.heartbeats, List.of(1L, 2L)::equals);
 					Awaitility.await().until(() -> listeners.foundAtStatusChange.size() == 3);

@@ -141,7 +141,7 @@ class UnreachableInstanceTests {
 
 	private Membership service(int port) {
 		String[] seeds = (this.seed != null) ? new String[] { this.seed.myself().uri().toString() } : new String[0];
-		return this.cluster.start(LoopbackCluster.builder()
+		return this.cluster.start(LoopbackCluster.builderWithoutSuspicion()
 			.seeds(seeds)
 			.payload(ServiceDescription.PAYLOAD_KEY, Map.of("s", "orders", "p", port)));
 	}
@@ -151,7 +151,7 @@ class UnreachableInstanceTests {
 			.properties("test.needs=cloud,balancer")
 			.web(WebApplicationType.NONE)
 			.properties(LoopbackCluster.properties("spring.application.name=client",
-					"membership.seeds=" + this.seed.myself().uri()))
+					"membership.suspicion-enabled=false", "membership.seeds=" + this.seed.myself().uri()))
 			.properties(properties)
 			.run();
 		Awaitility.await().until(() -> client.getBean(DiscoveryClient.class).getInstances("orders").size() == 2);

@@ -201,7 +201,7 @@ class MembershipMetricsAutoConfigurationTests {
 			this.contextRunner.withPropertyValues("membership.seeds=" + peer.myself().uri()).run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				await().until(() -> registry.get("membership.probe").tag("outcome", "direct").timer().count() > 0);
-				assertThat(gauge(registry, "membership.members", "status", "alive")).isEqualTo(2);
+				await().until(() -> gauge(registry, "membership.members", "status", "alive") == 2);
 				assertThat(gauge(registry, "membership.members", "status", "dead")).isZero();
 				assertThat(gauge(registry, "membership.incarnation"))
 					.isEqualTo((double) context.getBean(Membership.class).myself().incarnation());
@@ -221,10 +221,10 @@ class MembershipMetricsAutoConfigurationTests {
 					.isGreaterThan(50);
 				peer.crash();
 				await().until(() -> gauge(registry, "membership.members", "status", "dead") == 1);
-				assertThat(registry.get("membership.status.changes")
+				await().untilAsserted(() -> assertThat(registry.get("membership.status.changes")
 					.tags("from", "suspect", "to", "dead")
 					.counter()
-					.count()).isEqualTo(1);
+					.count()).isEqualTo(1));
 				assertThat(registry.get("membership.probe").tag("outcome", "failed").timer().count()).isPositive();
 			});
 		}

@@ -247,8 +247,8 @@ class RoleEventPublisherTests {
 		@EventListener
 		void onEvent(AbstractLeaderEvent event) {
 			assertThat(event instanceof OnGrantedEvent).isEqualTo(event.getContext().isLeader());
-			this.events.add(event);
 			this.leader.add(event.getContext().isLeader());
+			this.events.add(event);
 		}
 
 		@Bean
