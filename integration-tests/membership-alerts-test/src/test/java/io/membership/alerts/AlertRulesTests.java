@@ -27,17 +27,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class AlertRulesTests {
 
-	/** The rows that run without {@code -Dtests.exhaustive}. */
-	private static final String USUAL_ROWS = "single.*|deployments at the same.*|two equal.*|copied.*|blocked TCP|TOPIC.*blocks";
-
 	private static final Duration TIME_TO_ALERT = Duration.ofMinutes(15);
 
 	/** The rules look back for up to 15 minutes. */
 	private static final Duration TIME_TO_RESOLVE = Duration.ofMinutes(17);
 
 	static Stream<Situation> situations() {
-		String pattern = System.getProperty("tests.situations",
-				Boolean.getBoolean("tests.exhaustive") ? ".*" : USUAL_ROWS);
+		String pattern = System.getProperty("tests.situations", ".*");
 		return Situation.all().filter((situation) -> situation.name().matches(pattern));
 	}
 

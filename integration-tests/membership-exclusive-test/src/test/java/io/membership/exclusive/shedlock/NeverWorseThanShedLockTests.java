@@ -28,7 +28,7 @@ import static org.awaitility.Awaitility.await;
  * Runs the same jobs with both libraries on PostgreSQL. Each fault hits a process in
  * which all jobs are sending the first of three mails, while a second instance keeps
  * triggering them. Further instances start during the fault and after it, when one more
- * mail is due. {@code -Dtests.job-faults=.*} selects all faults.
+ * mail is due. {@code -Dtests.job-faults} is a pattern that selects faults.
  */
 @Tag("slow")
 class NeverWorseThanShedLockTests {
@@ -51,9 +51,7 @@ class NeverWorseThanShedLockTests {
 
 	static Stream<Fault> faults() {
 		return Stream.of(Fault.values())
-			.filter((fault) -> fault.name()
-				.matches(System.getProperty("tests.job-faults",
-						Boolean.getBoolean("tests.exhaustive") ? ".*" : "LONG_OUTAGE")));
+			.filter((fault) -> fault.name().matches(System.getProperty("tests.job-faults", ".*")));
 	}
 
 	@BeforeEach

@@ -172,9 +172,9 @@ class NeverWorseThanRoundRobinTests {
 			// Four standard deviations, because affinity keys choose instances by chance
 			return (long) (4 * Math.sqrt(roundRobinFailures + 1.0));
 		}
-		// The two rotations begin at different instances. Either can therefore reach the
-		// sick instance once more before the calls or the pause end.
-		return (roundRobinFailures > 0) ? 1 : 0;
+		// A policy spreads calls by the golden ratio, which gives an instance at most
+		// three calls more than its share of 700. A pause can end between paired calls.
+		return (roundRobinFailures > 0) ? 4 : 0;
 	}
 
 	private CallingApplication prepare(Cell cell, String service) {

@@ -3,6 +3,7 @@ package io.membership.spring.boot.test;
 import java.time.Duration;
 
 import io.membership.Membership;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,15 @@ class ReadinessTests {
 
 	@Autowired
 	private RestTestClient client;
+
+	/** The tests share one health indicator, which stays up until the node stops. */
+	@BeforeEach
+	void restartNode() {
+		this.membership.leave();
+		assertReady(503, 0);
+		this.membership.rejoin();
+		this.mesh.run(Duration.ofSeconds(1));
+	}
 
 	@Test
 	void isNotReadyUntilEnoughMembersAreAlive() {
