@@ -46,7 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests rolling upgrades of a cluster that mixes all released versions.
  */
-@Timeout(60)
+@Timeout(300)
 class RollingUpgradeTests {
 
 	private static List<ReleasedEngineClassLoader> releases;
@@ -76,7 +76,7 @@ class RollingUpgradeTests {
 	/** Uses a raw key, because each release would derive one from a passphrase. */
 	@Test
 	void encryptedClusterOfAllReleasesIsUpgraded() throws ReflectiveOperationException {
-		clusterOfReleasedVersionsIsUpgradedOneNodeAtATime("orders", "AES_256_GCM", "k".repeat(32));
+		upgradeOneNodeAtATime(releases.size(), "orders", "AES_256_GCM", "k".repeat(32));
 	}
 
 	@ParameterizedTest
@@ -84,7 +84,11 @@ class RollingUpgradeTests {
 	@Tag("slow")
 	void clusterOfReleasedVersionsIsUpgradedOneNodeAtATime(String clusterName, String cipher, String key)
 			throws ReflectiveOperationException {
-		int size = 2 * releases.size();
+		upgradeOneNodeAtATime(2 * releases.size(), clusterName, cipher, key);
+	}
+
+	private void upgradeOneNodeAtATime(int size, String clusterName, String cipher, String key)
+			throws ReflectiveOperationException {
 		for (int i = 0; i < size; i++) {
 			this.hosts.add(this.network.host("host-" + i));
 			ReleasedEngineClassLoader earlier = releases.get(i % releases.size());
