@@ -28,6 +28,10 @@ jobs:
             25
             17
           cache: maven
+      # .ci/programs installs MySQL with micromamba
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       # The fault injection tests need root to create network namespaces. MAVEN_OPTS makes root use the cached
       # repository in the runner's home directory.
       - name: Run all tests
@@ -96,7 +100,7 @@ jobs:
         env:
           STEPS: ${{ matrix.steps }}
         run: >-
-          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME"
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME" "MAVEN_REPOSITORY=$HOME/.m2/repository"
           "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/matrix "$STEPS"
       - name: Restore file ownership for the cache
         if: always()

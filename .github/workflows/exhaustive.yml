@@ -22,6 +22,10 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # .ci/programs installs MySQL with micromamba
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       # The script needs root to install programs. MAVEN_OPTS makes root use the cached repository in the runner's
       # home directory.
       - name: Run the exhaustive build

@@ -7,6 +7,7 @@ import io.membership.testsupport.Programs;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
 
 /**
  * A JUnit condition that disables tests if this process cannot create network namespaces,
@@ -19,7 +20,12 @@ final class NamespacesCondition implements ExecutionCondition {
 		if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
 			return ConditionEvaluationResult.disabled("Network namespaces exist on Linux only");
 		}
-		Programs.require("ip");
+		try {
+			Programs.require("ip");
+		}
+		catch (TestAbortedException ex) {
+			return ConditionEvaluationResult.disabled(ex.getMessage());
+		}
 		try (NamespaceNetwork network = new NamespaceNetwork()) {
 			network.host(1);
 			return ConditionEvaluationResult.enabled("Network namespaces can be created");

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 
 import io.membership.MemberStatus;
 import io.membership.net.LocalNetworkInterfaces;
+import io.membership.testsupport.Programs;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -47,7 +49,10 @@ class BroadcastTests {
 	 * can reach the other node.
 	 */
 	@Test
+	@Tag("slow")
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "Needs a network namespace")
 	void testJoin() throws InterruptedException {
+		Programs.require("ip");
 		String makeNetwork = "ip link set lo up && ip addr del 127.0.0.1/8 dev lo"
 				+ " && { ip link add net0 type dummy || { ip link add net0 type veth peer name net1"
 				+ " && ip link set net1 up; }; } && ip addr add " + ADDRESS + "/24 brd " + BROADCAST_ADDRESS

@@ -73,8 +73,9 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "RELEASED, CURRENT, @yearly", "CURRENT, RELEASED, @yearly", "WITHOUT_TIME_LIMITS, CURRENT, @yearly",
-			"WITHOUT_TIME_LIMITS, CURRENT, @monthly", "CURRENT, WITHOUT_TIME_LIMITS, @yearly" })
+	@CsvSource({ "RELEASED, CURRENT, @yearly", "RELEASED, CURRENT, @monthly", "CURRENT, RELEASED, @yearly",
+			"WITHOUT_TIME_LIMITS, CURRENT, @yearly", "WITHOUT_TIME_LIMITS, CURRENT, @monthly",
+			"CURRENT, WITHOUT_TIME_LIMITS, @yearly" })
 	void runThatOneVersionStoppedIsResumedByTheOther(LibraryVersion first, LibraryVersion second, String cron) {
 		TestDatabase shared = newDatabase();
 		ExclusiveJobTestApplication before = newInstance(first, shared.url());
