@@ -83,7 +83,8 @@ final class OutgoingLink {
 
 	private int disconnectedTicks;
 
-	private final AtomicInteger deadTicks = new AtomicInteger();
+	/** For how long the member has been dead, also before this link was created. */
+	private final AtomicInteger deadTicks;
 
 	/** Whether the last connection ended in a way that a pause does not explain. */
 	private volatile boolean wasClosed;
@@ -107,6 +108,15 @@ final class OutgoingLink {
 		this.self = context.members().self().uri();
 		this.receiverBootId = bootId();
 		this.streamId = context.random().get().nextLong();
+		this.deadTicks = new AtomicInteger(context.directory().isDead(member) ? ticksSinceDeath() : 0);
+	}
+
+	/**
+	 * A member that this node never saw live counts as dead for too long to be paused.
+	 */
+	private int ticksSinceDeath() {
+		Duration time = this.context.members().timeSinceDeath(this.member);
+		return (time != null && time.toSeconds() <= PAUSE_SECONDS) ? (int) time.toSeconds() : PAUSE_SECONDS + 1;
 	}
 
 	private @Nullable Long bootId() {

@@ -1,5 +1,6 @@
 package io.membership.messaging;
 
+import java.time.Duration;
 import java.util.Map;
 
 import io.membership.Member;
@@ -17,6 +18,12 @@ public interface ReadableMembers {
 
 	/** Returns whether a member has announced that it keeps running after its leave. */
 	boolean isFinishing(MemberUri member);
+
+	/**
+	 * Returns how long ago this node saw a dead member change from live to dead, or
+	 * {@code null} if it never saw that process live.
+	 */
+	@Nullable Duration timeSinceDeath(MemberUri member);
 
 	/** Returns a number that changes after each change of a member's gossiped state. */
 	long version();

@@ -166,7 +166,7 @@ public final class MembershipFacade implements Membership {
 		this.stoppedState = new StoppedNodeState(NodeEncryption.format(this.encryption).emptyPayload(),
 				settings.allowedMembers(), () -> Instant.EPOCH.plus(this.platform.wallMicros(), ChronoUnit.MICROS));
 		this.memberList = new ReadableMemberList(this.stoppedState.stoppedMember(this.addressManager.expectedUri()),
-				this.platform.createRandom().nextLong());
+				this.platform.createRandom().nextLong(), this.platform::nanoTime);
 		this.snapshotPersister = new SnapshotPersister(settings.snapshotFile(), this.errors);
 		this.messages = new MessageService(this.platform, new MessageHost(), this.memberList,
 				settings.allowsUnprotectedMessages());

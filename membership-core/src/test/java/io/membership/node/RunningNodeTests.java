@@ -236,7 +236,7 @@ class RunningNodeTests {
 				UdpSocket.bind(InetAddress.getLoopbackAddress(), 0),
 				new NodeAddressManager(Platform.REAL, null, 0, false, SELF.host(), SELF.port()), SELF,
 				MembershipOptions.DEFAULTS, encryption, "mesh", Set.of(), new SeedSettings(Set.of(), List.of(), 0),
-				new ReadableMemberList(self, 1),
+				new ReadableMemberList(self, 1, () -> 0),
 				new ListenerRegistry(observer, this.failures, Executors::newSingleThreadExecutor,
 						new OwnershipRegistry(Membership.builder().build(), System::nanoTime, () -> true)),
 				observer, this.failures);

@@ -8,6 +8,7 @@ import java.util.Map;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MessageFailure;
+import io.membership.Messages;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +107,22 @@ class MessagePauseTests {
 		this.sender.leave();
 		assertThat(this.sender.messages().statistics().failures())
 			.isEqualTo(Map.of(MessageFailure.NOT_A_MEMBER, (long) this.sent.size()));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void nothingIsKeptForAReceiverThatDiedLongAgo(boolean senderIsNew) {
+		this.cluster.host(this.receiver).unplug();
+		this.receiver.crash();
+		this.cluster.run(30);
+		Membership publisher = senderIsNew ? this.cluster.start() : this.sender;
+		this.cluster.run(2);
+		assertThat(publisher.member(MessageCluster.uri(this.receiver)).orElseThrow().payload())
+			.containsKey(Messages.PAYLOAD_KEY);
+		publisher.messages().publish("news", new byte[100]);
+		assertThat(publisher.messages().statistics().outgoingQueueBytes()).isZero();
+		publisher.leave();
+		assertThat(publisher.messages().statistics().failures()).isEmpty();
 	}
 
 	private void resume(Membership node) {

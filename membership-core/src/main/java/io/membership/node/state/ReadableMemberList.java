@@ -1,5 +1,6 @@
 package io.membership.node.state;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -9,11 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.messaging.ReadableMembers;
+import io.membership.packet.Rumor;
 import io.membership.support.MemberStatuses;
 import io.membership.swim.state.MemberSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,11 @@ public final class ReadableMemberList implements ReadableMembers {
 
 	private final Set<MemberUri> finishing = ConcurrentHashMap.newKeySet(0);
 
+	/** When each member last changed from live to dead in this list. */
+	private final Map<MemberUri, Long> deathNanos = new ConcurrentHashMap<>(0);
+
+	private final LongSupplier nanoTime;
+
 	private final AtomicLong version = new AtomicLong();
 
 	private volatile Member self;
@@ -45,8 +53,10 @@ public final class ReadableMemberList implements ReadableMembers {
 	 * @param self this node
 	 * @param seed a secret random number for the hash function, so that others cannot
 	 * provoke collisions
+	 * @param nanoTime the monotonic clock
 	 */
-	public ReadableMemberList(Member self, long seed) {
+	public ReadableMemberList(Member self, long seed, LongSupplier nanoTime) {
+		this.nanoTime = nanoTime;
 		this.members = new ConcurrentMemberTable(seed);
 		this.self = self;
 	}
@@ -140,6 +150,10 @@ public final class ReadableMemberList implements ReadableMembers {
 	@SuppressWarnings("ReferenceEquality") // If only the contact time changed, the state
 											// is the same object
 	public boolean put(MemberSnapshot snapshot) {
+		// A reader that finds the member dead must also find the time of its death
+		if (!MemberStatuses.isAliveOrSuspect(snapshot.state().status())) {
+			recordDeath(snapshot.state());
+		}
 		MemberSnapshot previous = this.members.put(snapshot);
 		if (snapshot.state().uri().equals(this.self.uri())) {
 			this.self = snapshot.toMember();
@@ -149,6 +163,22 @@ public final class ReadableMemberList implements ReadableMembers {
 			this.version.incrementAndGet();
 		}
 		return hasChanged;
+	}
+
+	private void recordDeath(Rumor state) {
+		MemberSnapshot known = this.members.get(state.uri());
+		if (known == null || known.state().bootId() != state.bootId() || state.status() == MemberStatus.LEFT) {
+			this.deathNanos.remove(state.uri());
+		}
+		else if (MemberStatuses.isAliveOrSuspect(known.state().status())) {
+			this.deathNanos.put(state.uri(), this.nanoTime.getAsLong());
+		}
+	}
+
+	@Override
+	public @Nullable Duration timeSinceDeath(MemberUri member) {
+		Long nanos = this.deathNanos.get(member);
+		return (nanos != null) ? Duration.ofNanos(this.nanoTime.getAsLong() - nanos) : null;
 	}
 
 	@Override
@@ -191,6 +221,7 @@ public final class ReadableMemberList implements ReadableMembers {
 		this.members.remove(uri);
 		this.version.incrementAndGet();
 		this.via.remove(uri);
+		this.deathNanos.remove(uri);
 	}
 
 	/** Removes all other members and replaces the state of this node. */
@@ -200,6 +231,7 @@ public final class ReadableMemberList implements ReadableMembers {
 		this.finishing.clear();
 		this.version.incrementAndGet();
 		this.via.clear();
+		this.deathNanos.clear();
 	}
 
 }

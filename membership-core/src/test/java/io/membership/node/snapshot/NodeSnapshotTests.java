@@ -25,7 +25,7 @@ class NodeSnapshotTests {
 
 	private static final MemberUri SELF = uri(1);
 
-	private final ReadableMemberList view = new ReadableMemberList(member(SELF, MemberStatus.ALIVE, 17), 1);
+	private final ReadableMemberList view = new ReadableMemberList(member(SELF, MemberStatus.ALIVE, 17), 1, () -> 0);
 
 	@Test
 	void holdsThisNodeWithItsIncarnation() {
@@ -66,7 +66,7 @@ class NodeSnapshotTests {
 	@Test
 	void truncationIsIndependentOfInsertionOrder() {
 		put(1500, MemberStatus.ALIVE);
-		ReadableMemberList otherOrder = new ReadableMemberList(member(SELF, MemberStatus.ALIVE, 17), 1);
+		ReadableMemberList otherOrder = new ReadableMemberList(member(SELF, MemberStatus.ALIVE, 17), 1, () -> 0);
 		copyTo(otherOrder);
 		assertThat(NodeSnapshot.of(this.view, Set.of())).isEqualTo(NodeSnapshot.of(otherOrder, Set.of()));
 	}
@@ -74,7 +74,7 @@ class NodeSnapshotTests {
 	@Test
 	void eachNodeKeepsADifferentSubset() {
 		put(5000, MemberStatus.ALIVE);
-		ReadableMemberList another = new ReadableMemberList(member(uri(9999), MemberStatus.ALIVE, 1), 1);
+		ReadableMemberList another = new ReadableMemberList(member(uri(9999), MemberStatus.ALIVE, 1), 1, () -> 0);
 		copyTo(another);
 		Set<MemberUri> members = NodeSnapshot.of(this.view, Set.of()).members();
 		assertThat(NodeSnapshot.of(another, Set.of()).members().stream().filter(members::contains).count())

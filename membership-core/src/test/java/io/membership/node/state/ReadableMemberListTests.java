@@ -25,7 +25,7 @@ class ReadableMemberListTests {
 
 	private static final MemberUri OTHER = MemberUri.of("other", 1);
 
-	private final ReadableMemberList view = new ReadableMemberList(member(ME, 1), 1);
+	private final ReadableMemberList view = new ReadableMemberList(member(ME, 1), 1, () -> 0);
 
 	@Test
 	void initiallyContainsOnlyThisNode() {

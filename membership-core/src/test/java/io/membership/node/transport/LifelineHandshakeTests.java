@@ -43,7 +43,7 @@ class LifelineHandshakeTests {
 
 	private final RecordingPort port = new RecordingPort();
 
-	private final ReadableMemberList view = new ReadableMemberList(process(SELF, 1).toMember(), 1);
+	private final ReadableMemberList view = new ReadableMemberList(process(SELF, 1).toMember(), 1, () -> 0);
 
 	private long nanos;
 
