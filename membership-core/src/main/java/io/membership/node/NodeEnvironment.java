@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -53,7 +53,7 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	private final PacketSender sender;
 
-	private final Predicate<MemberUri> isWithheld;
+	private final BiPredicate<MemberUri, Message> isWithheld;
 
 	private final PacketReceiver receiver;
 
@@ -80,11 +80,11 @@ final class NodeEnvironment implements ProtocolEnvironment {
 	private final MembershipObserver observer;
 
 	NodeEnvironment(Platform platform, ProtocolScheduler scheduler, RandomGenerator random, NodeEncryption encryption,
-			PacketSender sender, Predicate<MemberUri> isWithheld, PacketReceiver receiver, TcpFallback tcpFallback,
-			LargePacketLossDetector lossDetector, LifelineHandshake lifelines, AddressBook addressBook,
-			PeerAddressLearner addressLearner, OwnAddressMonitor ownAddressMonitor, SeedNodeDiscovery seedDiscovery,
-			ReadableMemberList memberList, MemberChangeHandler memberChanges, PublishedEventDispatcher publishedEvents,
-			MembershipObserver observer) {
+			PacketSender sender, BiPredicate<MemberUri, Message> isWithheld, PacketReceiver receiver,
+			TcpFallback tcpFallback, LargePacketLossDetector lossDetector, LifelineHandshake lifelines,
+			AddressBook addressBook, PeerAddressLearner addressLearner, OwnAddressMonitor ownAddressMonitor,
+			SeedNodeDiscovery seedDiscovery, ReadableMemberList memberList, MemberChangeHandler memberChanges,
+			PublishedEventDispatcher publishedEvents, MembershipObserver observer) {
 		this.platform = platform;
 		this.scheduler = scheduler;
 		this.random = random;
@@ -131,12 +131,12 @@ final class NodeEnvironment implements ProtocolEnvironment {
 
 	@Override
 	public SendResult send(MemberUri to, Message message) {
-		return this.isWithheld.test(to) ? SendResult.SENT : this.sender.send(to, message);
+		return this.isWithheld.test(to, message) ? SendResult.SENT : this.sender.send(to, message);
 	}
 
 	@Override
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
-		if (!this.isWithheld.test(to)) {
+		if (!this.isWithheld.test(to, message)) {
 			this.sender.probeRefusal(to, message, onRefused);
 		}
 	}

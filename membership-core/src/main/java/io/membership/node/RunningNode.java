@@ -216,9 +216,9 @@ final class RunningNode {
 					this.rejectedSenders, this.tcpFallback, lossDetector, this.lifelines, this.encryption,
 					this.changeLogger, listeners);
 			this.environment = new NodeEnvironment(platform, scheduler, random, this.encryption, this.sender,
-					(to) -> protocol().mustWithholdFrom(to), this.receiver, this.tcpFallback, lossDetector,
-					this.lifelines, this.addressBook, addressLearner, ownAddressMonitor, this.seeds, memberList,
-					memberChanges, listeners.published(), observer);
+					(to, message) -> protocol().mustWithhold(to, message), this.receiver, this.tcpFallback,
+					lossDetector, this.lifelines, this.addressBook, addressLearner, ownAddressMonitor, this.seeds,
+					memberList, memberChanges, listeners.published(), observer);
 			this.protocol = new SwimProtocol(this.environment, options, self, EventBroadcaster::new);
 
 			this.loop.whenDismissed(() -> {

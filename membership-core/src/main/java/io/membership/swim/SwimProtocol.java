@@ -186,6 +186,11 @@ public final class SwimProtocol {
 		return this.wiring.duplicateDetector().mustWithholdFrom(member);
 	}
 
+	/** Also considers a later process that has replaced this one. */
+	public boolean mustWithhold(MemberUri member, Message message) {
+		return mustWithholdFrom(member) || this.wiring.duplicateDetector().disturbsSuccessor(message);
+	}
+
 	/** Stops without notifying other members. This instance cannot be used afterward. */
 	public void stop() {
 		this.wiring.runState().stop();

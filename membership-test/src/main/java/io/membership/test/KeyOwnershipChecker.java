@@ -217,7 +217,7 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 
 	/**
 	 * Restarts a node that has detected another process with its URI. Without a restart,
-	 * the node would refuse to own keys for ten minutes.
+	 * the node would refuse to own keys for its quiet period.
 	 */
 	private void restartDuplicate(FaultScenarioNode node) {
 		if (!owned(node, WITHOUT_QUORUM).isEmpty()) {
