@@ -197,6 +197,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 			.advertisedHost(name)
 			.seeds(seeds())
 			.encryption(this.encryption)
+			.allowUnprotectedMessages(true)
 			.options(isTarantool ? this.scenario.tarantoolOptions(number) : this.scenario.options(number))
 			.observer(this.recovery);
 		builder.allowedMembers(allowlistOf(number));

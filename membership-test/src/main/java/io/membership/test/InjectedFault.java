@@ -56,7 +56,11 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		// Some or all Tarantool members restart with low incarnations
 		RESTART_TARANTOOL,
 		// A host is lost while other members keep pausing or answering late
-		SLOW_MEMBERS
+		SLOW_MEMBERS,
+		// A shared processor or uplink is slow for minutes
+		LONG_SLOW_CPU, LONG_SLOW_LINK,
+		// Subscribers join, die, and stay dead for minutes
+		LONG_DEAD
 
 	}
 
@@ -132,8 +136,11 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 			case MARK_LEFT -> targets.forEach((node) -> cluster.markLeft(node, random));
 			case ADD -> targets.forEach((node) -> cluster.addStopped(node, random));
 			case SLOW_MEMBERS -> new SlowMemberInjector(cluster).inject(random);
-			case SLOW_CPU -> cluster.overload().slowProcessor(random);
-			case SLOW_LINK -> cluster.overload().slowUplink(random);
+			case SLOW_CPU -> cluster.overload().slowProcessor(Duration.ZERO, random);
+			case SLOW_LINK -> cluster.overload().slowUplink(Duration.ZERO, random);
+			case LONG_SLOW_CPU -> cluster.overload().slowProcessor(Duration.ofMinutes(random.nextInt(2, 6)), random);
+			case LONG_SLOW_LINK -> cluster.overload().slowUplink(Duration.ofMinutes(random.nextInt(2, 6)), random);
+			case LONG_DEAD -> new LongDeadMemberInjector(cluster).inject(random);
 			case RESTART_TARANTOOL -> new TarantoolRestartInjector(cluster).restart(random);
 		}
 	}

@@ -124,9 +124,25 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 	 * position among its faults.
 	 */
 	NodeFaultScenario withOverload() {
+		return withOneOf(OVERLOAD_FAULTS);
+	}
+
+	/** Like {@link #withOverload}, but the overload lasts for minutes. */
+	NodeFaultScenario withLongOverload() {
+		return withOneOf(List.of(InjectedFault.Kind.LONG_SLOW_CPU, InjectedFault.Kind.LONG_SLOW_LINK));
+	}
+
+	/** Returns this scenario in a cluster that has had dead members for minutes. */
+	NodeFaultScenario withLongDeadMembers() {
+		List<InjectedFault> extended = new ArrayList<>(this.faults);
+		extended.add(0, randomFault(List.of(InjectedFault.Kind.LONG_DEAD), new SplittableRandom(this.seed)));
+		return new NodeFaultScenario(this.seed, this.size, this.settings, List.copyOf(extended));
+	}
+
+	private NodeFaultScenario withOneOf(List<InjectedFault.Kind> kinds) {
 		SplittableRandom random = new SplittableRandom(this.seed).split();
 		List<InjectedFault> extended = new ArrayList<>(this.faults);
-		extended.add(random.nextInt(extended.size() + 1), randomFault(OVERLOAD_FAULTS, random));
+		extended.add(random.nextInt(extended.size() + 1), randomFault(kinds, random));
 		return new NodeFaultScenario(this.seed, this.size, this.settings, List.copyOf(extended));
 	}
 

@@ -58,7 +58,7 @@ final class OverloadInjector {
 	}
 
 	/** Lets some nodes share a slow processor. */
-	void slowProcessor(SplittableRandom random) {
+	void slowProcessor(Duration minLength, SplittableRandom random) {
 		boolean isIsolated = isolateSometimes(random);
 		List<FaultScenarioNode> nodes = selectNodes(random);
 		// A longer protocol period does not slow down all timers, so it does not count
@@ -67,18 +67,18 @@ final class OverloadInjector {
 		VirtualProcessor processor = this.cluster.network().processor(idleSpeed);
 		nodes.forEach((node) -> node.host().runOn(processor));
 		nodes.forEach((node) -> this.hostsWithSlowProcessor.add(node.host()));
-		dip(nodes, (headroom) -> processor.setSpeed(headroom * idleSpeed), isIsolated, random);
+		dip(nodes, (headroom) -> processor.setSpeed(headroom * idleSpeed), isIsolated, minLength, random);
 	}
 
 	/** Lets some nodes share a slow uplink. */
-	void slowUplink(SplittableRandom random) {
+	void slowUplink(Duration minLength, SplittableRandom random) {
 		boolean isIsolated = isolateSometimes(random);
 		List<FaultScenarioNode> nodes = selectNodes(random);
 		double idleRate = nodes.stream().mapToDouble(OverloadInjector::periodsPerSecond).sum()
 				* this.cluster.recovery().idleBytesPerPeriod();
 		VirtualUplink uplink = this.cluster.network().uplink(idleRate, MAX_QUEUE_DELAY);
 		nodes.forEach((node) -> node.host().sendThrough(uplink));
-		dip(nodes, (headroom) -> uplink.setRate(headroom * idleRate), isIsolated, random);
+		dip(nodes, (headroom) -> uplink.setRate(headroom * idleRate), isIsolated, minLength, random);
 	}
 
 	/**
@@ -112,13 +112,14 @@ final class OverloadInjector {
 		return 1e9 / node.options().protocolPeriod().toNanos();
 	}
 
-	private void dip(List<FaultScenarioNode> nodes, DoubleConsumer limit, boolean isIsolated, SplittableRandom random) {
+	private void dip(List<FaultScenarioNode> nodes, DoubleConsumer limit, boolean isIsolated, Duration minLength,
+			SplittableRandom random) {
 		double low = random.nextDouble(MIN_DIP_HEADROOM, MAX_DIP_HEADROOM);
 		double moderate = random.nextDouble(MIN_MODERATE_HEADROOM, MAX_MODERATE_HEADROOM);
 		if (this.cluster.checksQuorums()) {
 			moderate = QUORUM_HEADROOM;
 		}
-		Duration length = FaultScenarioCluster.randomDuration(MAX_DIP_MILLIS, random);
+		Duration length = minLength.plus(FaultScenarioCluster.randomDuration(MAX_DIP_MILLIS, random));
 		this.cluster.log("%d of %d members have a headroom of %.1f for %s, and then of %.0f%s".formatted(nodes.size(),
 				this.cluster.running().size(), low, length, moderate, isIsolated ? " while they recover" : ""));
 		this.limits.add(limit);

@@ -34,9 +34,6 @@ public final class Swarm {
 	 */
 	private static final int MAX_FAILURES = 20;
 
-	/** The scenario of every third random seed runs a second time, with an overload. */
-	private static final int ONE_OVERLOAD_IN = 3;
-
 	private static final Duration SHRINK_TIMEOUT = Duration.ofMinutes(1);
 
 	/**
@@ -93,18 +90,19 @@ public final class Swarm {
 		long end = System.nanoTime() + wallTime.toNanos();
 		for (long seed = firstSeed; System.nanoTime() - end < 0 && this.failures.size() < MAX_FAILURES; seed++) {
 			run(ProtocolFaultScenario.random(seed));
-			NodeFaultScenario scenario = NodeFaultScenario.random(seed);
-			run(scenario);
-			if (seed % ONE_OVERLOAD_IN == 0) {
-				run(scenario.withOverload());
-				run(scenario.withSlowMembers());
-			}
-			else {
-				run(scenario.withTarantoolRestart());
-			}
+			variantsOf(NodeFaultScenario.random(seed)).forEach(this::run);
 		}
 		this.out.printf("%d scenarios, %d failures; time to converge: %s%n", this.scenarios, this.failures.size(),
 				distribution());
+	}
+
+	/** Returns a scenario, and the variants of it that its seed selects. */
+	private static List<NodeFaultScenario> variantsOf(NodeFaultScenario scenario) {
+		return switch (Math.floorMod(scenario.seed(), 3)) {
+			case 0 -> List.of(scenario, scenario.withOverload(), scenario.withSlowMembers());
+			case 1 -> List.of(scenario, scenario.withTarantoolRestart(), scenario.withLongOverload());
+			default -> List.of(scenario, scenario.withTarantoolRestart(), scenario.withLongDeadMembers());
+		};
 	}
 
 	private String distribution() {

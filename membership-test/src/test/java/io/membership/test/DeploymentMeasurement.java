@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -29,9 +27,7 @@ class DeploymentMeasurement {
 
 	private final MeasurementSettings settings = new MeasurementSettings("membership.deployments",
 			Map.of("nodes", "100", "seeds", "10", "loss", "0,0.01", "scenario",
-					Stream.of(DeploymentScenario.values())
-						.map(DeploymentMeasurement::nameOf)
-						.collect(Collectors.joining(","))));
+					String.join(",", MeasurementSettings.namesOf(DeploymentScenario.class))));
 
 	@Test
 	void measure() {
@@ -43,8 +39,8 @@ class DeploymentMeasurement {
 			for (String size : this.settings.list("nodes")) {
 				for (String loss : this.settings.list("loss")) {
 					for (String name : this.settings.list("scenario")) {
-						measure(DeploymentScenario.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')),
-								Integer.parseInt(size), loss);
+						measure(MeasurementSettings.constantOf(DeploymentScenario.class, name), Integer.parseInt(size),
+								loss);
 					}
 				}
 			}
@@ -60,15 +56,11 @@ class DeploymentMeasurement {
 			.toList();
 		double[] seconds = sorted(results, DeploymentLedger.Result::seconds);
 		double redundancy = median(sorted(results, DeploymentLedger.Result::redundancy));
-		System.out.printf(Locale.ROOT, "%s\t%d\t%s\t%d\t%.2f\t%.2f\t%.2f\t%.0f\t%s\t%.1f%n", nameOf(scenario), size,
-				loss, results.size(), median(seconds), seconds[0], seconds[seconds.length - 1],
-				median(sorted(results, DeploymentLedger.Result::kilobytes)),
+		System.out.printf(Locale.ROOT, "%s\t%d\t%s\t%d\t%.2f\t%.2f\t%.2f\t%.0f\t%s\t%.1f%n",
+				MeasurementSettings.nameOf(scenario), size, loss, results.size(), median(seconds), seconds[0],
+				seconds[seconds.length - 1], median(sorted(results, DeploymentLedger.Result::kilobytes)),
 				Double.isNaN(redundancy) ? "-" : String.format(Locale.ROOT, "%.1f", redundancy),
 				median(sorted(results, DeploymentLedger.Result::falseDeaths)));
-	}
-
-	private static String nameOf(DeploymentScenario scenario) {
-		return scenario.name().toLowerCase(Locale.ROOT).replace('_', '-');
 	}
 
 	private static double[] sorted(List<DeploymentLedger.Result> results,

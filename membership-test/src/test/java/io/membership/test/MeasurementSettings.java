@@ -2,8 +2,10 @@ package io.membership.test;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +28,21 @@ final class MeasurementSettings {
 				this.values.put(parts[0], parts[1]);
 			}
 		}
+	}
+
+	/**
+	 * Returns the name of a constant in settings and tables, such as {@code lost-zone}.
+	 */
+	static String nameOf(Enum<?> constant) {
+		return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+	}
+
+	static List<String> namesOf(Class<? extends Enum<?>> type) {
+		return Stream.of(type.getEnumConstants()).map(MeasurementSettings::nameOf).toList();
+	}
+
+	static <E extends Enum<E>> E constantOf(Class<E> type, String name) {
+		return Enum.valueOf(type, name.toUpperCase(Locale.ROOT).replace('-', '_'));
 	}
 
 	String get(String name) {

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <ul>
  * <li>{@code seeds=3}: the number of runs of each scenario
  * <li>{@code first-seed=1}
- * <li>{@code scenario=host,link,quorum}
+ * <li>{@code scenario=host,busy-host,link,quorum}
  * <li>{@code limit=300}: the virtual seconds after which a run counts as not recovered
  * </ul>
  */
@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OverloadMeasurement {
 
 	private static final Map<String, String> DEFAULTS = Map.of("seeds", "3", "first-seed", "1", "scenario",
-			"host,link,quorum", "limit", "300");
+			"host,busy-host,link,quorum", "limit", "300");
 
 	private final MeasurementSettings settings = new MeasurementSettings("membership.overload", DEFAULTS);
 
@@ -46,7 +46,7 @@ class OverloadMeasurement {
 		nodes.setLevel(Level.OFF);
 		try {
 			for (String name : this.settings.list("scenario")) {
-				measure(OverloadScenario.valueOf(name.toUpperCase(Locale.ROOT)));
+				measure(MeasurementSettings.constantOf(OverloadScenario.class, name));
 			}
 		}
 		finally {
@@ -83,7 +83,7 @@ class OverloadMeasurement {
 				? "recovered after " + result.recoverySeconds() + " s"
 				: "not recovered after " + this.settings.get("limit") + " s";
 		System.out.printf(Locale.ROOT, "%s %-8s %s; per member %.1f false deaths seen and %.0f kB sent%n",
-				scenario.name().toLowerCase(Locale.ROOT), label + ":", recovery, result.falseDeathsPerMember(),
+				MeasurementSettings.nameOf(scenario), label + ":", recovery, result.falseDeathsPerMember(),
 				result.bytesSent() / 1000.0 / OverloadScenario.MEMBERS);
 	}
 

@@ -30,17 +30,20 @@ enum OverloadScenario {
 
 		@Override
 		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
-			List<VirtualHost> crowded = hosts.subList(MEMBERS / 2, MEMBERS);
-			double speed = 13.0 * crowded.size() * ProcessorCosts.IDLE_PER_SECOND / 1e9 / 2;
-			List<VirtualProcessor> shared = List.of(network.processor(speed), network.processor(speed));
-			for (int i = 0; i < MEMBERS; i++) {
-				hosts.get(i).runOn((i < MEMBERS / 2) ? network.processor(1) : shared.get(i % 2));
-			}
-			return () -> {
-				crowded.forEach(VirtualHost::freeze);
-				network.run(Duration.ofSeconds(5));
-				crowded.forEach(VirtualHost::thaw);
-			};
+			return limitProcessors(network, hosts, 13);
+		}
+
+	},
+
+	/**
+	 * Like {@link #HOST}, but with a headroom of 5. The overload then lasts for so long
+	 * that a node could take the slow members for a minority.
+	 */
+	BUSY_HOST {
+
+		@Override
+		Runnable limit(VirtualNetwork network, List<VirtualHost> hosts) {
+			return limitProcessors(network, hosts, 5);
 		}
 
 	},
@@ -107,6 +110,20 @@ enum OverloadScenario {
 	/** Returns whether a node has recovered, apart from its member list. */
 	boolean hasRecovered(Membership node) {
 		return true;
+	}
+
+	private static Runnable limitProcessors(VirtualNetwork network, List<VirtualHost> hosts, double headroom) {
+		List<VirtualHost> crowded = hosts.subList(MEMBERS / 2, MEMBERS);
+		double speed = headroom * crowded.size() * ProcessorCosts.IDLE_PER_SECOND / 1e9 / 2;
+		List<VirtualProcessor> shared = List.of(network.processor(speed), network.processor(speed));
+		for (int i = 0; i < MEMBERS; i++) {
+			hosts.get(i).runOn((i < MEMBERS / 2) ? network.processor(1) : shared.get(i % 2));
+		}
+		return () -> {
+			crowded.forEach(VirtualHost::freeze);
+			network.run(Duration.ofSeconds(5));
+			crowded.forEach(VirtualHost::thaw);
+		};
 	}
 
 	private static Runnable limitUplink(VirtualNetwork network, List<VirtualHost> hosts, double headroom,

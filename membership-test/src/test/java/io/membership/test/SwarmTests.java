@@ -112,6 +112,13 @@ class SwarmTests {
 		FaultScenario.parse("nodes/1/6/lifelines,events,owners/" + fault).run();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "long_slow_cpu:6+0", "long_slow_link:6+0", "long_dead:1+0", "long_dead:2+0" })
+	@Tag("slow")
+	void guaranteesHoldAfterAFaultOfMinutes(String fault) {
+		FaultScenario.parse("nodes/1/6/lifelines,events/" + fault).run();
+	}
+
 	/**
 	 * Three of the members share the uplink, which the retries of their probers can keep
 	 * full.

@@ -28,19 +28,23 @@ import org.jspecify.annotations.Nullable;
  * in a proxy. For example, the current version's {@code Platform} is passed to the older
  * engine as a proxy that implements the older {@code Platform} interface.
  */
-final class ReleasedEngineClassLoader extends URLClassLoader {
+public final class ReleasedEngineClassLoader extends URLClassLoader {
 
 	private static final String PACKAGE_PREFIX = "io.membership.";
 
 	/**
 	 * Creates the class loader for one release.
 	 * @param jar the jar of {@code membership-core}
+	 * @param otherJars further jars of the same release
 	 */
-	ReleasedEngineClassLoader(Path jar) throws IOException {
+	public ReleasedEngineClassLoader(Path jar, Path... otherJars) throws IOException {
 		super(jar.getFileName().toString(),
 				new URL[] { jar.toUri().toURL(),
 						UpgradeTestApplication.class.getProtectionDomain().getCodeSource().getLocation() },
 				UpgradeTestApplication.class.getClassLoader());
+		for (Path other : otherJars) {
+			addURL(other.toUri().toURL());
+		}
 	}
 
 	/** Returns class loaders for all releases, oldest first. */
