@@ -20,6 +20,12 @@ class OverloadRecoveryTests {
 		clusterRecovers(OverloadScenario.LINK, 1, 45, 2);
 	}
 
+	@Test
+	@Tag("slow")
+	void overloadThatOutlastsThirtyPeriodsEnds() {
+		assertThat(OverloadScenario.BUSY_HOST.run(1, Duration.ofMinutes(2)).recoverySeconds()).isFinite();
+	}
+
 	@ParameterizedTest(name = "{0}, seed {1}")
 	@CsvSource({ "HOST, 1, 20, 30", "QUORUM, 1, 30, 70" })
 	@Tag("slow")
