@@ -88,7 +88,10 @@ class ResourceExhaustionTests {
 		this.failingMethod = method;
 		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(this.node::start);
 		assertThat(this.node.state().running()).isFalse();
-		await("ending threads to close their file descriptors").until(() -> descriptors() <= before);
+		// Any delay would give another test process time to take the free port
+		await("ending threads to close their file descriptors").pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(1))
+			.until(() -> descriptors() <= before);
 		assertPortIsFree();
 		this.failingMethod = "";
 		this.node.start();
