@@ -322,6 +322,7 @@ final class BenchmarkScenarios {
 		int paused = this.cluster.singlePort();
 		long since = System.nanoTime();
 		try (Closeable active = pauseSingle()) {
+			// The pause lasts in real time
 			TimeUnit.NANOSECONDS.sleep(duration.toNanos());
 		}
 		// Observe for a fixed time, because a false death can follow the end of the pause
@@ -346,6 +347,7 @@ final class BenchmarkScenarios {
 	private double injectAndRecover(Fault fault, Duration duration) throws IOException, InterruptedException {
 		long end;
 		try (Closeable active = fault.inject()) {
+			// The fault lasts in real time
 			TimeUnit.NANOSECONDS.sleep(duration.toNanos());
 			end = System.nanoTime();
 		}
@@ -412,6 +414,7 @@ final class BenchmarkScenarios {
 			TimeUnit.SECONDS.sleep(this.settings.number("starve"));
 			add(throttled(percent), limit.throttledFraction() * 100);
 		}
+		// The nodes work off what the limit has delayed
 		TimeUnit.NANOSECONDS.sleep(CATCH_UP_TIME.toNanos());
 		boolean healthy = this.cluster.events()
 			.await(this.cluster.timeout(), () -> this.cluster.events().hasConverged(all));

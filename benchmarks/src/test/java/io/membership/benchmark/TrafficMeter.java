@@ -47,6 +47,7 @@ final class TrafficMeter {
 		long deadline = System.nanoTime() + timeout.toNanos();
 		Reading previous = read();
 		while (previous.nanos() < deadline) {
+			// Sleep through the sampling interval
 			TimeUnit.NANOSECONDS.sleep(QUIET_TIME.toNanos());
 			Reading current = read();
 			if (current.bytesBeyond(previous, this.idleBytesPerSecond * QUIET_FACTOR) <= 0) {

@@ -129,6 +129,7 @@ final class NamespaceCluster implements AutoCloseable {
 			if (System.nanoTime() - deadline > 0) {
 				throw new TimeoutException("Not within " + TIMEOUT + ": " + description);
 			}
+			// Poll, because the nodes run in other processes
 			TimeUnit.MILLISECONDS.sleep(20);
 		}
 	}

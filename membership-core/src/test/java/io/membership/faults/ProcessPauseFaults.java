@@ -37,6 +37,7 @@ class ProcessPauseFaults {
 				Collections.shuffle(members, random);
 				try (ChildProcess.Pause first = nodes.cluster().pause(members.get(0));
 						ChildProcess.Pause second = nodes.cluster().pause(members.get(1))) {
+					// The pause lasts in real time
 					TimeUnit.MILLISECONDS.sleep(50 + random.nextInt(850));
 				}
 				stops += 2;

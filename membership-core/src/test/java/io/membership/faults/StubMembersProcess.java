@@ -72,6 +72,7 @@ final class StubMembersProcess {
 					channel.send(ByteBuffer.wrap(this.codec.encode(message)),
 							new InetSocketAddress(InetAddress.getAllByName(node.host())[0], node.port()));
 					rumors.clear();
+					// Limit the rate of packets
 					TimeUnit.MILLISECONDS.sleep(2);
 				}
 			}

@@ -37,6 +37,7 @@ final class BlockingScheduler {
 	void runUntil(Duration end) throws Exception {
 		while (!this.items.isEmpty() && this.items.element().nanos() <= end.toNanos()) {
 			Item next = this.items.remove();
+			// Wait until the item is due in real time
 			TimeUnit.NANOSECONDS.sleep(next.nanos() - elapsed().toNanos());
 			next.action().run();
 		}

@@ -44,6 +44,7 @@ final class FakeMemberGossipProcess {
 				if (rumors.size() == RUMORS_PER_PACKET || i == count - 1) {
 					channel.send(ByteBuffer.wrap(codec.encode(new Message.Leave(self, rumors))), node);
 					rumors.clear();
+					// Limit the rate of packets
 					TimeUnit.MILLISECONDS.sleep(1);
 				}
 			}

@@ -122,6 +122,7 @@ final class FloodMeasurement {
 		int left = 1;
 		for (int round = 1; round <= MAX_REMOVAL_ROUNDS && left > 0; round++) {
 			cluster.sendToAll(FloodedNodeProcess.REMOVE);
+			// Give the nodes time to remove the members
 			TimeUnit.SECONDS.sleep(2);
 			left = sample(cluster, FloodedNodeProcess.COLLECT).values()
 				.stream()
@@ -145,6 +146,7 @@ final class FloodMeasurement {
 		NodeStatistics first = collected(cluster, victim);
 		NodeStatistics before = first;
 		for (int second = 1; second <= seconds; second++) {
+			// Sleep through the sampling interval
 			TimeUnit.SECONDS.sleep(1);
 			NodeStatistics now = sample(cluster, FloodedNodeProcess.REPORT).get(victim);
 			if (now != null) {

@@ -155,6 +155,7 @@ final class SoakMeasurement {
 				throw new AssertionError("The members do not agree after " + TIMEOUT + ":\n" + memberLists.details());
 			}
 			System.out.println(memberLists);
+			// Poll, because the nodes run in other processes
 			TimeUnit.SECONDS.sleep(5);
 			memberLists = memberLists();
 		}

@@ -217,6 +217,7 @@ class EventLoopGroupTests {
 			try {
 				IntStream.range(0, count).forEach((number) -> nodes.add(start(two, nodes)));
 				while (nodes.stream().anyMatch((node) -> node.members().size() < count)) {
+					// Poll, because the nodes run on real threads
 					TimeUnit.MILLISECONDS.sleep(10);
 				}
 				List<String> threads = Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList();

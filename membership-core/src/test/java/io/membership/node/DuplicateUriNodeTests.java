@@ -78,6 +78,7 @@ class DuplicateUriNodeTests {
 		long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
 		while (!condition.getAsBoolean()) {
 			assertThat(System.nanoTime() - end).isNegative();
+			// Poll, because the nodes run on real threads
 			TimeUnit.MILLISECONDS.sleep(5);
 		}
 	}

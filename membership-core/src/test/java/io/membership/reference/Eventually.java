@@ -54,6 +54,7 @@ final class Eventually {
 
 	private static void pause() {
 		try {
+			// Poll, because the nodes run on real threads
 			TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
 		}
 		catch (InterruptedException ex) {

@@ -55,6 +55,7 @@ class Orders {
 	String place(@PathVariable int number, @RequestParam long millis, @RequestParam String caller)
 			throws InterruptedException {
 		try {
+			// The caller chooses how long the call takes
 			Thread.sleep(millis);
 			this.events.publishEvent(new Receipts.OrderPlaced(number));
 			this.topic.publish(number);

@@ -37,6 +37,7 @@ final class BatchingLineWriter {
 		try {
 			while (true) {
 				await();
+				// Collect further lines for the same flush
 				TimeUnit.MILLISECONDS.sleep(FLUSH_DELAY_MILLIS);
 				flush();
 			}

@@ -90,6 +90,7 @@ class NeverWorseThanShedLockTests {
 			addMails(1);
 			startInstance().close();
 			awaitDelivery(Library.MEMBERSHIP, MAILS + 1);
+			// A further trigger gives each job the chance to repeat a mail
 			TimeUnit.SECONDS.sleep(TRIGGER_SECONDS);
 		}
 		for (JobStart start : JobStart.values()) {
@@ -119,6 +120,7 @@ class NeverWorseThanShedLockTests {
 		if (fault.limitSeconds == fault.leaseSeconds || fault == Fault.PAUSE_BEYOND_THE_LEASE_ONLY) {
 			awaitDelivery(Library.MEMBERSHIP, MAILS);
 		}
+		// Each job is triggered at least once during the fault
 		TimeUnit.SECONDS.sleep(TRIGGER_SECONDS);
 	}
 
@@ -130,11 +132,13 @@ class NeverWorseThanShedLockTests {
 		JdbcTemplate admin = jdbc("postgres");
 		admin.execute("ALTER USER holder NOLOGIN; ALTER USER other NOLOGIN");
 		admin.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename <> 'root'");
+		// The outage lasts in real time
 		TimeUnit.SECONDS.sleep(seconds);
 		admin.execute("ALTER USER other LOGIN");
 		eventually().until(() -> !admin
 			.queryForList("SELECT 1 FROM pg_stat_activity WHERE usename = 'other' AND datname = 'MEMBERSHIP'")
 			.isEmpty());
+		// The other instance triggers each job before the holder returns
 		TimeUnit.SECONDS.sleep(2 * TRIGGER_SECONDS);
 		admin.execute("ALTER USER holder LOGIN");
 	}

@@ -141,9 +141,11 @@ final class LoadBalancerMeasurement {
 			long period = TimeUnit.SECONDS.toNanos(1) / this.numbers.get("rate");
 			ScheduledFuture<?> calls = clock.scheduleAtFixedRate(() -> callers.execute(client::call), 0, period,
 					TimeUnit.NANOSECONDS);
+			// Send calls for a while before the kill
 			TimeUnit.SECONDS.sleep(3);
 			long killed = System.nanoTime();
 			process.destroyForcibly();
+			// Sleep through the measurement interval
 			TimeUnit.SECONDS.sleep(this.numbers.get("seconds"));
 			calls.cancel(false);
 			return Result.of(client, victim, killed);
