@@ -34,6 +34,9 @@ enum BenchmarkPart {
 	/** One process pauses for two seconds, and then for five. */
 	PAUSE,
 
+	/** One process pauses for two seconds. */
+	SHORT_PAUSE,
+
 	/** One host's link is down briefly. */
 	OUTAGE,
 
@@ -50,7 +53,7 @@ enum BenchmarkPart {
 	HALF;
 
 	String id() {
-		return name().toLowerCase(Locale.ROOT);
+		return name().toLowerCase(Locale.ROOT).replace('_', '-');
 	}
 
 	/** Whether this part can run with an engine at a cluster size. */

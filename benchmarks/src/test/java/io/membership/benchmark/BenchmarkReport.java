@@ -3,6 +3,7 @@ package io.membership.benchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,17 +66,23 @@ final class BenchmarkReport {
 	BenchmarkReport(Path directory) throws IOException {
 		for (Product product : PRODUCTS) {
 			for (EngineVariant variant : EngineVariant.values()) {
-				String engine = variant.idOf(product.id());
-				ExperimentResults all = new ExperimentResults();
-				for (BenchmarkPart part : BenchmarkPart.values()) {
-					Path file = directory.resolve(fileName(engine, NODES, part));
-					if (Files.exists(file)) {
-						all.addAll(ExperimentResults.load(file));
-					}
-				}
-				this.byEngine.put(engine, all);
+				load(directory, variant.idOf(product.id()));
+			}
+			for (Duration timeout : BenchmarkedEngines.timeoutsOf(product.id())) {
+				load(directory, BenchmarkedEngines.idWithTimeout(product.id(), timeout));
 			}
 		}
+	}
+
+	private void load(Path directory, String engine) throws IOException {
+		ExperimentResults all = new ExperimentResults();
+		for (BenchmarkPart part : BenchmarkPart.values()) {
+			Path file = directory.resolve(fileName(engine, NODES, part));
+			if (Files.exists(file)) {
+				all.addAll(ExperimentResults.load(file));
+			}
+		}
+		this.byEngine.put(engine, all);
 	}
 
 	static String fileName(String engine, int nodes, BenchmarkPart part) {
@@ -104,6 +111,7 @@ final class BenchmarkReport {
 			case "resources" -> table(List.of("CPU time, ms per second", "CPU time, encrypted", "heap, kB"),
 					(id) -> List.of(value(id, CPU), value(ENCRYPTED.idOf(id), CPU),
 							WITHOUT_HEAP.contains(id) ? ABSENT : value(id, MEMORY)));
+			case "same-pause" -> samePauseTable();
 			case "encrypted" -> encryptedTable();
 			case "versions" -> table(List.of("version", "setup", "encrypted", "same timeout"),
 					(id) -> List.of(results(id).title(), setup(id), setup(ENCRYPTED.idOf(id)),
@@ -116,6 +124,19 @@ final class BenchmarkReport {
 				.collect(Collectors.joining(" and ", "All nodes shared ", ".\n"));
 			default -> throw new IllegalArgumentException("Unknown table '" + name + "'");
 		};
+	}
+
+	private String samePauseTable() {
+		StringBuilder table = new StringBuilder(
+				"| product | timeout, s | dead after a pause of 2 s | frozen |\n|---|---|---|---|\n");
+		for (Product product : PRODUCTS) {
+			for (Duration timeout : BenchmarkedEngines.timeoutsOf(product.id())) {
+				String id = BenchmarkedEngines.idWithTimeout(product.id(), timeout);
+				table.append(row(product.name(), List.of(number(timeout.toMillis() / 1000.0),
+						runsWithDeaths(id, SHORT_PAUSE_DEATHS), time(id, STOP))));
+			}
+		}
+		return table.toString();
 	}
 
 	private String encryptedTable() {

@@ -45,6 +45,15 @@ class BenchmarkReportTests {
 		assertThat(table("same-timeout")).contains("| JGroups | – | 2 of 3 runs | – |");
 	}
 
+	@Test
+	void comparisonWithTheSamePauseHasARowForEachTimeout() throws IOException {
+		save("hazelcast-2000ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 19);
+		save("hazelcast-3000ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0);
+
+		assertThat(table("same-pause")).contains("| Hazelcast | 2.00 | 1 of 2 runs | – |",
+				"| Hazelcast | 3.00 | 0 of 2 runs | – |");
+	}
+
 	private void save(String engine, BenchmarkPart part, String metric, double... values) throws IOException {
 		ExperimentResults results = new ExperimentResults();
 		for (double value : values) {

@@ -133,6 +133,7 @@ final class BenchmarkScenarios {
 				pause(SHORT_PAUSE_DEATHS, Duration.ofSeconds(2));
 				pause(LONG_PAUSE_DEATHS, Duration.ofSeconds(5));
 			});
+			case SHORT_PAUSE -> repeat((repetition) -> pause(SHORT_PAUSE_DEATHS, Duration.ofSeconds(2)));
 			case OUTAGE -> repeat((repetition) -> countDeaths(OUTAGE_DEATHS, this.cluster::disconnectSingle,
 					OUTAGE_TIME, this.cluster.ports()));
 			case STARVE -> starve();

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The settings, with their defaults:
  * <ul>
  * <li>{@code engines=membership}: any of {@link BenchmarkedEngines}, optionally followed
- * by {@code -encrypted} or {@code -tuned}
+ * by {@code -encrypted}, {@code -tuned} or a timeout such as {@code -2000ms}
  * <li>{@code nodes=20}: a list of cluster sizes
  * <li>{@code parts=start,kill}: any {@link BenchmarkPart}
  * <li>{@code starts=5}: clusters that the part {@code start} forms
@@ -52,6 +52,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <li>{@code processes=110}: clusters that need more processes are skipped
  * <li>{@code reference=DIRECTORY}, {@code reference-version=NUMBER}: Tarantool's Lua
  * module
+ * <li>{@code commit=ID}: the measured commit, which the result files name
  * <li>{@code results=target/benchmarks}: the directory that gets one file for each
  * engine, size and part
  * <li>{@code page=FILE}: a Markdown page whose tables are rewritten from all those files
@@ -68,7 +69,7 @@ public final class ClusterBenchmark {
 
 	private static final String DEFAULTS = "engines=membership nodes=20 parts=start,kill starts=5 repetitions=5 batch=0"
 			+ " settle=10 idle=30 rest=4 hold=4 patience=40 starve=30 quota=20,10,5,3 wait=60 processes=110 reference="
-			+ " reference-version= results=target/benchmarks page=";
+			+ " reference-version= commit= results=target/benchmarks page=";
 
 	private final CommandLineSettings settings = new CommandLineSettings(Stream.of(DEFAULTS.split(" ", -1))
 		.map((setting) -> setting.split("=", 2))

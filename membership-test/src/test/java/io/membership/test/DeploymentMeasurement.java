@@ -1,5 +1,7 @@
 package io.membership.test;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,17 +32,18 @@ class DeploymentMeasurement {
 					String.join(",", MeasurementSettings.namesOf(DeploymentScenario.class))));
 
 	@Test
-	void measure() {
+	void measure() throws IOException {
+		String commit = currentCommit();
 		Logger nodes = (Logger) LoggerFactory.getLogger("io.membership");
 		nodes.setLevel(Level.OFF);
 		try {
 			System.out.println(
-					"scenario\tnodes\tloss\truns\tseconds\tmin\tmax\tkB per node\ttimes the minimum\tfalse deaths per node");
+					"scenario\tnodes\tloss\truns\tseconds\tmin\tmax\tkB per node\ttimes the minimum\tfalse deaths per node\tcommit");
 			for (String size : this.settings.list("nodes")) {
 				for (String loss : this.settings.list("loss")) {
 					for (String name : this.settings.list("scenario")) {
 						measure(MeasurementSettings.constantOf(DeploymentScenario.class, name), Integer.parseInt(size),
-								loss);
+								loss, commit);
 					}
 				}
 			}
@@ -50,17 +53,22 @@ class DeploymentMeasurement {
 		}
 	}
 
-	private void measure(DeploymentScenario scenario, int size, String loss) {
+	private void measure(DeploymentScenario scenario, int size, String loss, String commit) {
 		List<DeploymentLedger.Result> results = LongStream.rangeClosed(1, Long.parseLong(this.settings.get("seeds")))
 			.mapToObj((seed) -> scenario.run(size, Double.parseDouble(loss), seed))
 			.toList();
 		double[] seconds = sorted(results, DeploymentLedger.Result::seconds);
 		double redundancy = median(sorted(results, DeploymentLedger.Result::redundancy));
-		System.out.printf(Locale.ROOT, "%s\t%d\t%s\t%d\t%.2f\t%.2f\t%.2f\t%.0f\t%s\t%.1f%n",
+		System.out.printf(Locale.ROOT, "%s\t%d\t%s\t%d\t%.2f\t%.2f\t%.2f\t%.0f\t%s\t%.1f\t%s%n",
 				MeasurementSettings.nameOf(scenario), size, loss, results.size(), median(seconds), seconds[0],
 				seconds[seconds.length - 1], median(sorted(results, DeploymentLedger.Result::kilobytes)),
 				Double.isNaN(redundancy) ? "-" : String.format(Locale.ROOT, "%.1f", redundancy),
-				median(sorted(results, DeploymentLedger.Result::falseDeaths)));
+				median(sorted(results, DeploymentLedger.Result::falseDeaths)), commit);
+	}
+
+	private static String currentCommit() throws IOException {
+		Process git = new ProcessBuilder("git", "rev-parse", "--short=8", "HEAD").start();
+		return new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
 	}
 
 	private static double[] sorted(List<DeploymentLedger.Result> results,
@@ -68,7 +76,7 @@ class DeploymentMeasurement {
 		return results.stream().mapToDouble(figure).sorted().toArray();
 	}
 
-	private static double median(double[] sorted) {
+	static double median(double[] sorted) {
 		return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
 	}
 

@@ -106,8 +106,7 @@ class ReleaseComparison {
 
 		static Spread of(List<double[]> runs, int figure) {
 			double[] sorted = runs.stream().mapToDouble((run) -> Math.rint(100 * run[figure]) / 100).sorted().toArray();
-			return new Spread((sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2, sorted[0],
-					sorted[sorted.length - 1]);
+			return new Spread(DeploymentMeasurement.median(sorted), sorted[0], sorted[sorted.length - 1]);
 		}
 
 		/**

@@ -1,5 +1,6 @@
 package io.membership.benchmark.engine;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,11 +11,13 @@ import java.util.List;
  * @param address the host's address
  * @param seedAddress the seed node's address
  * @param variant how the process configures its nodes
+ * @param timeout the failure timeout of the variant {@link EngineVariant#TUNED}
  */
-public record BenchmarkHost(List<String> prefix, String address, String seedAddress, EngineVariant variant) {
+public record BenchmarkHost(List<String> prefix, String address, String seedAddress, EngineVariant variant,
+		Duration timeout) {
 
 	public BenchmarkHost(List<String> prefix, String address, String seedAddress) {
-		this(prefix, address, seedAddress, EngineVariant.DEFAULTS);
+		this(prefix, address, seedAddress, EngineVariant.DEFAULTS, EngineVariant.DEFAULT_TIMEOUT);
 	}
 
 	/**
@@ -24,7 +27,7 @@ public record BenchmarkHost(List<String> prefix, String address, String seedAddr
 	List<String> command(String... arguments) {
 		List<String> command = new ArrayList<>(this.prefix);
 		command.addAll(List.of("env", "NODE_HOST=" + this.address, "SEED_HOST=" + this.seedAddress,
-				EngineVariant.VARIABLE + "=" + this.variant));
+				EngineVariant.VARIABLE + "=" + this.variant, EngineVariant.TIMEOUT_VARIABLE + "=" + this.timeout));
 		command.addAll(List.of(arguments));
 		return command;
 	}

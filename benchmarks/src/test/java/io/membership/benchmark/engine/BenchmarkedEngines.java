@@ -1,5 +1,6 @@
 package io.membership.benchmark.engine;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,13 +32,31 @@ public final class BenchmarkedEngines {
 			.<BenchmarkedEngine>concat(Stream.of(BenchmarkedJvmLibrary.values()),
 					Stream.of(new MemberlistEngine(), new SerfEngine(),
 							new TarantoolEngine(System.getProperty(TARANTOOL_DIRECTORY_PROPERTY, ""))))
-			.flatMap((engine) -> Stream.concat(Stream.of(engine),
-					engine.variants()
-						.keySet()
-						.stream()
-						.sorted()
-						.map((variant) -> new ConfiguredEngine(engine, variant))))
+			.flatMap(BenchmarkedEngines::configurationsOf)
 			.toList();
+	}
+
+	private static Stream<BenchmarkedEngine> configurationsOf(BenchmarkedEngine engine) {
+		return Stream.concat(Stream.of(engine), Stream.concat(
+				engine.variants().keySet().stream().sorted().map((variant) -> ConfiguredEngine.of(engine, variant)),
+				timeoutsOf(engine.id()).stream().map((timeout) -> ConfiguredEngine.withTimeout(engine, timeout))));
+	}
+
+	/**
+	 * Returns the failure timeouts with which an engine is tried against a pause of two
+	 * seconds. Hazelcast accepts only whole seconds.
+	 */
+	public static List<Duration> timeoutsOf(String id) {
+		return switch (id) {
+			case SUBJECT -> Stream.of(1000, 1250, 1500, 1750, 2000).map(Duration::ofMillis).toList();
+			case "hazelcast" -> Stream.of(2, 3).map(Duration::ofSeconds).toList();
+			default -> List.of();
+		};
+	}
+
+	/** Returns the ID of an engine with one of its {@linkplain #timeoutsOf timeouts}. */
+	public static String idWithTimeout(String id, Duration timeout) {
+		return id + "-" + timeout.toMillis() + "ms";
 	}
 
 	/**

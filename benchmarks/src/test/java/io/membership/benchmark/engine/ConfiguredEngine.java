@@ -1,28 +1,33 @@
 package io.membership.benchmark.engine;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-/** An engine in one of its {@linkplain BenchmarkedEngine#variants() variants}. */
-record ConfiguredEngine(BenchmarkedEngine engine, EngineVariant variant) implements BenchmarkedEngine {
+/**
+ * An engine in one of its {@linkplain BenchmarkedEngine#variants() variants}, or with
+ * another failure timeout.
+ */
+record ConfiguredEngine(String id, BenchmarkedEngine engine, EngineVariant variant, Duration timeout,
+		String setup) implements BenchmarkedEngine {
 
-	@Override
-	public String id() {
-		return this.variant.idOf(this.engine.id());
+	static ConfiguredEngine of(BenchmarkedEngine engine, EngineVariant variant) {
+		return new ConfiguredEngine(variant.idOf(engine.id()), engine, variant, EngineVariant.DEFAULT_TIMEOUT,
+				Objects.requireNonNull(engine.variants().get(variant)));
+	}
+
+	static ConfiguredEngine withTimeout(BenchmarkedEngine engine, Duration timeout) {
+		return new ConfiguredEngine(BenchmarkedEngines.idWithTimeout(engine.id(), timeout), engine, EngineVariant.TUNED,
+				timeout, "a timeout of " + timeout.toMillis() + " ms");
 	}
 
 	@Override
 	public String title() {
 		return this.engine.title();
-	}
-
-	@Override
-	public String setup() {
-		return Objects.requireNonNull(this.engine.variants().get(this.variant));
 	}
 
 	@Override
@@ -52,7 +57,8 @@ record ConfiguredEngine(BenchmarkedEngine engine, EngineVariant variant) impleme
 
 	@Override
 	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
-		return this.engine.launch(new BenchmarkHost(site.prefix(), site.address(), site.seedAddress(), this.variant),
+		return this.engine.launch(
+				new BenchmarkHost(site.prefix(), site.address(), site.seedAddress(), this.variant, this.timeout),
 				lines);
 	}
 

@@ -29,7 +29,8 @@ final class HazelcastDriver implements BenchmarkNodeLauncher {
 		config.setProperty("hazelcast.logging.type", "slf4j").setProperty("hazelcast.phone.home.enabled", "false");
 		if (EngineVariant.current() == EngineVariant.TUNED) {
 			config.setProperty("hazelcast.heartbeat.interval.seconds", "1")
-				.setProperty("hazelcast.max.no.heartbeat.seconds", "3");
+				.setProperty("hazelcast.max.no.heartbeat.seconds",
+						String.valueOf(EngineVariant.currentTimeout().toSeconds()));
 		}
 		NetworkConfig network = config.getNetworkConfig().setPort(port).setPortAutoIncrement(false);
 		network.getInterfaces().setEnabled(true).addInterface(HOST);

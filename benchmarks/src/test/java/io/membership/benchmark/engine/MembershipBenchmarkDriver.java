@@ -12,6 +12,7 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MembershipEvent;
+import io.membership.MembershipOptions;
 import io.membership.net.EventLoopGroup;
 
 /**
@@ -36,6 +37,7 @@ final class MembershipBenchmarkDriver implements BenchmarkNodeLauncher {
 			.advertisedHost(HOST)
 			.port(port)
 			.encryption(this.encryption)
+			.options(MembershipOptions.builder().suspectTimeout(EngineVariant.currentTimeout()).build())
 			.seeds(BenchmarkNodeLauncher.addresses(seeds).toArray(String[]::new))
 			.build();
 		node.subscribe((event) -> report(event, eventWriter));
