@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.node.MembershipFacade;
 
 /**
  * Checks the guarantees of key ownership (docs/ownership.md). Key ownership assigns each
@@ -216,12 +217,12 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	}
 
 	/**
-	 * Restarts a node that has detected another process with its URI. Without a restart,
-	 * the node would refuse to own keys for its quiet period.
+	 * Restarts a node that has detected another process with its URI. If the URI may lead
+	 * to that process, the node must refuse to own keys for its quiet period.
 	 */
 	private void restartDuplicate(FaultScenarioNode node) {
-		if (!owned(node, WITHOUT_QUORUM).isEmpty()) {
-			throw this.cluster.failure("Owners: " + node + " owns keys although another process uses its URI");
+		if (((MembershipFacade) node.membership()).isUriContested() && !owned(node, WITHOUT_QUORUM).isEmpty()) {
+			throw this.cluster.failure("Owners: " + node + " owns keys although its URI may lead to another process");
 		}
 		this.cluster.leave(node);
 		this.cluster.startAgain(node, node.address());
