@@ -52,6 +52,9 @@ final class VirtualByteStream implements ByteStream {
 
 	private boolean isTransmitting;
 
+	/** Whether a segment was abandoned, which may have been the end of the stream. */
+	private boolean hasGivenUp;
+
 	private boolean isAwaitingWritable;
 
 	private boolean isNotificationPending;
@@ -155,6 +158,10 @@ final class VirtualByteStream implements ByteStream {
 		if (segment.length > 0) {
 			this.network.record(this.local, this.remote, segment);
 			send(() -> {
+				if (other.isClosed && other.hasGivenUp) {
+					this.network.sendSegment(this.remote, this.local, 0,
+							() -> fail(new SocketException("Connection reset")));
+				}
 				other.received.add(ByteBuffer.wrap(segment));
 				other.notifyIfReady();
 			});
@@ -199,6 +206,7 @@ final class VirtualByteStream implements ByteStream {
 
 	private void transmit(Queue<Runnable> batch, int retransmitsLeft) {
 		if (batch.isEmpty() || this.failure != null || retransmitsLeft == 0) {
+			this.hasGivenUp |= retransmitsLeft == 0 && !batch.isEmpty();
 			return;
 		}
 		this.network.sendSegment(this.local, this.remote, 0, () -> {
