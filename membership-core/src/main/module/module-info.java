@@ -15,6 +15,7 @@ module io.membership.core {
 	exports io.membership.support to io.membership.test, io.membership.spring.boot.autoconfigure;
 	exports io.membership.events to io.membership.test;
 	exports io.membership.node to io.membership.test, io.membership.spring.boot.autoconfigure;
+	exports io.membership.messaging to io.membership.spring.boot.autoconfigure;
 	exports io.membership.ownership to io.membership.spring.boot.autoconfigure;
 	exports io.membership.node.listeners to io.membership.spring.boot.autoconfigure;
 	exports io.membership.swim.state to io.membership.test;

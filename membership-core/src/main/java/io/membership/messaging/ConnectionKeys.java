@@ -37,6 +37,10 @@ final class ConnectionKeys {
 		return this.encryption;
 	}
 
+	boolean allowsUnprotected() {
+		return this.allowsUnprotected;
+	}
+
 	/** Returns whether this node may send and receive messages at all. */
 	static boolean allowMessages(Encryption encryption, boolean allowsUnprotected) {
 		return allowsUnprotected || encryption.cipher() == MembershipCipher.AES_256_GCM;

@@ -187,6 +187,10 @@ final class MemberOutbox {
 		return this.isClosed;
 	}
 
+	synchronized boolean hasOnly(String topic) {
+		return this.topics.size() == 1 && this.topics.containsKey(topic);
+	}
+
 	synchronized long offers() {
 		return this.offers;
 	}

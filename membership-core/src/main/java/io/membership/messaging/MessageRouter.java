@@ -72,7 +72,7 @@ final class MessageRouter {
 
 	private @Nullable MessageException sendToOther(MemberUri member, String topic, SharedContent content,
 			PendingRequests.@Nullable Request request) {
-		MessageException refusal = this.context.directory().refusal(member);
+		MessageException refusal = this.context.directory().refusal(member, topic);
 		if (refusal != null) {
 			return refusal;
 		}

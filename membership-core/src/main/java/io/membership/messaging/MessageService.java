@@ -91,8 +91,15 @@ public final class MessageService implements Messages {
 
 	private final ReceiverDirectory directory;
 
+	private final EvictionTopic evictionTopic;
+
 	/** The Bloom filter of all topics that this node has ever had. */
 	private volatile long topicFilter;
+
+	private volatile boolean requiresTcpPort;
+
+	/** Whether the application has ever sent a message or added a topic. */
+	private volatile boolean isUsedByApplication;
 
 	private volatile @Nullable ConnectionKeys keys;
 
@@ -111,6 +118,11 @@ public final class MessageService implements Messages {
 		this.topics = new TopicRegistry((topic) -> new TopicInbox(topic, this.incomingBudget, this.handlerWorkers,
 				this.counters, platform::nanoTime));
 		this.directory = new ReceiverDirectory(members);
+		this.evictionTopic = new EvictionTopic(this, node, members, this.directory);
+	}
+
+	public EvictionTopic evictionTopic() {
+		return this.evictionTopic;
 	}
 
 	private WorkerPool createWorkers(String suffix, boolean growsWhenStalled) {
@@ -139,11 +151,9 @@ public final class MessageService implements Messages {
 
 	// Lifecycle
 
-	/**
-	 * Returns whether this node has ever had a topic, and therefore needs its TCP port.
-	 */
-	public boolean acceptsConnections() {
-		return this.topicFilter != 0;
+	/** Returns whether the application has ever had a topic. */
+	public boolean requiresTcpPort() {
+		return this.requiresTcpPort;
 	}
 
 	public void start(MessageNetwork network, Consumer<Throwable> onError) {
@@ -212,12 +222,12 @@ public final class MessageService implements Messages {
 		this.topics.setAccepting(false);
 		refresh();
 		Map<String, BooleanSupplier> unfinished = new TreeMap<>();
-		this.topics.inboxes().forEach((inbox) -> unfinished.put(inbox.topic(), inbox.createBarrier()));
+		this.topics.applicationInboxes().forEach((inbox) -> unfinished.put(inbox.topic(), inbox.createBarrier()));
 		waiter.accept(() -> {
 			unfinished.values().removeIf(BooleanSupplier::getAsBoolean);
 			return unfinished.isEmpty();
 		});
-		this.topics.inboxes().forEach((inbox) -> inbox.setDelivering(false));
+		this.topics.applicationInboxes().forEach((inbox) -> inbox.setDelivering(false));
 		return List.copyOf(unfinished.keySet());
 	}
 
@@ -230,7 +240,7 @@ public final class MessageService implements Messages {
 	/** Takes over a connection that the node's TCP port has accepted. */
 	public void accept(ByteStream stream) {
 		MessageRouter running = this.router.get();
-		if (running != null && acceptsConnections()) {
+		if (running != null && this.topicFilter != 0) {
 			running.transport().accept(stream);
 		}
 		else {
@@ -250,8 +260,10 @@ public final class MessageService implements Messages {
 	private ConnectionKeys keys() {
 		Encryption encryption = this.node.encryption();
 		ConnectionKeys current = this.keys;
-		if (current == null || current.encryption() != encryption) {
-			current = new ConnectionKeys(encryption, this.allowsUnprotected);
+		boolean mayBeUnprotected = this.allowsUnprotected
+				|| (this.evictionTopic.wasOpened() && !this.isUsedByApplication);
+		if (current == null || current.encryption() != encryption || current.allowsUnprotected() != mayBeUnprotected) {
+			current = new ConnectionKeys(encryption, mayBeUnprotected);
 			this.keys = current;
 		}
 		return current;
@@ -337,11 +349,15 @@ public final class MessageService implements Messages {
 		return future;
 	}
 
+	@Nullable MessageRouter runningRouter() {
+		return this.router.get();
+	}
+
 	/** Validates an outgoing message, and returns the router of the running node. */
 	private MessageRouter routerFor(String topic, byte[] content) {
 		TopicNames.requireValid(topic);
 		try {
-			requireEnabled();
+			beginApplicationUse();
 			if (content.length > MAX_CONTENT_BYTES) {
 				throw new MessageException(MessageFailure.TOO_LARGE, "A message for the topic '" + topic + "' has "
 						+ content.length + " bytes, but at most " + MAX_CONTENT_BYTES + " are allowed");
@@ -358,7 +374,8 @@ public final class MessageService implements Messages {
 		}
 	}
 
-	private void requireEnabled() {
+	/** Fails unless the settings allow the application's messages. */
+	private void beginApplicationUse() {
 		if (!ConnectionKeys.allowMessages(this.node.encryption(), this.allowsUnprotected)) {
 			throw new MessageException(MessageFailure.DISABLED,
 					"Messages between members require encryption with aes-256-gcm. " + adviceFor(this.node.encryption())
@@ -368,6 +385,9 @@ public final class MessageService implements Messages {
 		if (!this.node.usesTcp()) {
 			throw new MessageException(MessageFailure.DISABLED, "Messages between members require TCP. Set "
 					+ "membership.transport to tcp, or to auto with at least one protocol extension enabled");
+		}
+		if (!this.isUsedByApplication) {
+			this.isUsedByApplication = true;
 		}
 	}
 
@@ -407,10 +427,10 @@ public final class MessageService implements Messages {
 
 	private TopicRegistration register(String topic, Supplier<Runnable> addition) {
 		TopicNames.requireValid(topic);
-		requireEnabled();
+		beginApplicationUse();
 		Runnable removal = addition.get();
 		try {
-			announce(ReceiverDirectory.filterOf(topic));
+			announce(ReceiverDirectory.filterOf(topic), true);
 		}
 		catch (RuntimeException ex) {
 			removal.run();
@@ -426,14 +446,21 @@ public final class MessageService implements Messages {
 		};
 	}
 
-	private void announce(long bits) {
-		if (ReceiverDirectory.mayContain(this.topicFilter, bits)) {
+	TopicRegistration respondWithoutAnnouncing(String topic, Function<ReceivedMessage, byte[]> responder) {
+		return this.topics.addResponder(topic,
+				(request) -> CompletableFuture.completedFuture(responder.apply(request)))::run;
+	}
+
+	void announce(long bits, boolean requiresPort) {
+		if (ReceiverDirectory.mayContain(this.topicFilter, bits) && (this.requiresTcpPort || !requiresPort)) {
 			return;
 		}
 		this.node.runExclusively(() -> {
 			long filter = this.topicFilter | bits;
 			try {
-				this.node.requireTcpPort();
+				if (requiresPort) {
+					this.node.requireTcpPort();
+				}
 				this.node.setPayload(PAYLOAD_KEY, ReceiverDirectory.toPayload(filter));
 			}
 			catch (MembershipException | InvalidPayloadException ex) {
@@ -441,6 +468,7 @@ public final class MessageService implements Messages {
 						"This node cannot receive messages. " + ex.getMessage(), ex);
 			}
 			this.topicFilter = filter;
+			this.requiresTcpPort = this.requiresTcpPort || requiresPort;
 		});
 	}
 
@@ -476,6 +504,12 @@ public final class MessageService implements Messages {
 		 * @throws MembershipException if the port cannot be bound
 		 */
 		void requireTcpPort();
+
+		/** Returns whether the running node has bound its TCP port permanently. */
+		boolean keepsTcpPort();
+
+		/** Returns whether the running node has yet to try to bind its TCP port. */
+		boolean isTcpPortPending();
 
 		void setPayload(String key, Object value);
 

@@ -245,10 +245,23 @@ final class OutgoingLink {
 		}
 		if (mayBePaused()) {
 			this.requests.fail((request) -> request.member().equals(this.member), cause);
+			closeIfNothingIsLost();
 			tickConnection();
 		}
 		else {
 			disconnect(cause);
+		}
+	}
+
+	/**
+	 * Closes a connection that has carried only evictions, which their sender repeats.
+	 * After an outage, a new connection works at once, whereas this one waits for TCP's
+	 * backoff.
+	 */
+	private void closeIfNothingIsLost() {
+		Client current = this.client;
+		if (current != null && this.outbox.hasOnly(EvictionTopic.NAME)) {
+			current.connection.close(new SocketTimeoutException("The member is dead"));
 		}
 	}
 

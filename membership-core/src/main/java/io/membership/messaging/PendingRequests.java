@@ -205,7 +205,9 @@ final class PendingRequests {
 
 		void fail(MessageException cause) {
 			if (finish()) {
-				PendingRequests.this.counters.failed(cause.reason(), 1);
+				if (!this.topic.equals(EvictionTopic.NAME)) {
+					PendingRequests.this.counters.failed(cause.reason(), 1);
+				}
 				this.callback.onFailure(cause);
 			}
 		}

@@ -25,6 +25,9 @@ public interface ReadableMembers {
 	 */
 	@Nullable Duration timeSinceDeath(MemberUri member);
 
+	/** Returns whether a member has announced that it needs no cache evictions. */
+	boolean hasNoCaches(MemberUri member);
+
 	/** Returns a number that changes after each change of a member's gossiped state. */
 	long version();
 

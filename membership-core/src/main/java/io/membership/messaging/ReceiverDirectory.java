@@ -118,14 +118,24 @@ final class ReceiverDirectory {
 		return MemberStatuses.isAliveOrSuspect(member);
 	}
 
-	private static long filterIn(Member member) {
+	static long filterIn(Member member) {
 		return (member.payload().get(Messages.PAYLOAD_KEY) instanceof List<?> entry && entry.size() >= 2
 				&& VERSION.equals(entry.get(0)) && entry.get(1) instanceof Long filter) ? filter : 0;
 	}
 
 	/** Returns why another member cannot be sent to, or {@code null} if it can. */
 	@Nullable MessageException refusal(MemberUri member) {
+		return refusal(member, snapshot().running().get(member));
+	}
+
+	/** Also refuses a member that receives nothing but cache evictions. */
+	@Nullable MessageException refusal(MemberUri member, String topic) {
 		Long filter = snapshot().running().get(member);
+		boolean hasNoTopics = filter != null && filter == EvictionTopic.FILTER && !mayContain(filter, filterOf(topic));
+		return refusal(member, hasNoTopics ? Long.valueOf(0) : filter);
+	}
+
+	private static @Nullable MessageException refusal(MemberUri member, @Nullable Long filter) {
 		if (filter == null) {
 			return new MessageException(MessageFailure.NOT_A_MEMBER, member + " is not a live member of the cluster");
 		}

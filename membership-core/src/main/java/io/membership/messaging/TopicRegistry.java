@@ -2,6 +2,7 @@ package io.membership.messaging;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,11 +37,16 @@ final class TopicRegistry {
 
 	@Nullable TopicInbox withResponder(String topic) {
 		TopicInbox inbox = this.inboxes.get(topic);
-		return (this.isAccepting && inbox != null && inbox.hasResponder()) ? inbox : null;
+		boolean isServed = this.isAccepting || topic.equals(EvictionTopic.NAME);
+		return (isServed && inbox != null && inbox.hasResponder()) ? inbox : null;
 	}
 
 	Collection<TopicInbox> inboxes() {
 		return this.inboxes.values();
+	}
+
+	List<TopicInbox> applicationInboxes() {
+		return inboxes().stream().filter((inbox) -> !inbox.topic().equals(EvictionTopic.NAME)).toList();
 	}
 
 	/** Returns the topics with listeners. Each change creates a new instance. */

@@ -51,6 +51,7 @@ import io.membership.Subscription;
 import io.membership.ViewDifference;
 import io.membership.concurrent.Threads;
 import io.membership.events.EventBroadcaster;
+import io.membership.messaging.EvictionTopic;
 import io.membership.messaging.MessageService;
 import io.membership.net.AdvertisedHostValidator;
 import io.membership.net.DatagramPort;
@@ -59,6 +60,7 @@ import io.membership.net.NodeAddressManager;
 import io.membership.net.Platform;
 import io.membership.net.SeededPlatform;
 import io.membership.node.listeners.CoalescingCallbackQueue;
+import io.membership.node.listeners.InternalListener;
 import io.membership.node.listeners.ListenerRegistry;
 import io.membership.node.snapshot.NodeSnapshot;
 import io.membership.node.snapshot.SnapshotPersister;
@@ -138,6 +140,8 @@ public final class MembershipFacade implements Membership {
 
 	private volatile Set<CidrBlock> allowedNetworks;
 
+	private volatile boolean hasNoCaches;
+
 	private volatile @Nullable RunningNode node;
 
 	/**
@@ -195,7 +199,7 @@ public final class MembershipFacade implements Membership {
 	private void startNode() {
 		this.observer.setEnabled(true);
 		DatagramPort socket = this.addressManager
-			.requireTcp(this.transport == MembershipTransport.TCP || this.messages.acceptsConnections())
+			.requireTcp(this.transport == MembershipTransport.TCP || this.messages.requiresTcpPort())
 			.bind();
 		RunningNode starting = null;
 		try {
@@ -232,9 +236,10 @@ public final class MembershipFacade implements Membership {
 	}
 
 	private void startProtocolAndJoin(SwimProtocol protocol) {
-		if (this.messages.acceptsConnections()) {
+		if (this.messages.requiresTcpPort()) {
 			runningNode().tcpPort().requireForMessages();
 		}
+		protocol.setHasNoCaches(this.hasNoCaches);
 		this.stoppedState.startProtocol(protocol);
 		protocol.join(this.seeds.members(), this.seeds.broadcastPort());
 	}
@@ -510,6 +515,20 @@ public final class MembershipFacade implements Membership {
 		return this.messages;
 	}
 
+	public EvictionTopic evictionTopic() {
+		return this.messages.evictionTopic();
+	}
+
+	/**
+	 * Sets whether the other members may omit this node when they evict from caches. A
+	 * listener that receives evictions reverts that.
+	 */
+	public void setHasNoCaches(boolean hasNoCaches) {
+		this.hasNoCaches = hasNoCaches;
+		runIfRunningOrElse((protocol) -> protocol.setHasNoCaches(hasNoCaches), () -> {
+		});
+	}
+
 	@Override
 	public Ownership ownership(String name) {
 		return this.ownership.get(name);
@@ -742,6 +761,9 @@ public final class MembershipFacade implements Membership {
 	@Override
 	public void addPublishedEventListener(PublishedEventListener listener) {
 		this.listeners.published().add(listener);
+		if (listener instanceof InternalListener internal && internal.receivesEvictions()) {
+			setHasNoCaches(false);
+		}
 	}
 
 	@Override
@@ -823,6 +845,18 @@ public final class MembershipFacade implements Membership {
 		public void requireTcpPort() {
 			runIfRunningOrElse((protocol) -> runningNode().tcpPort().requireForMessages(), () -> {
 			});
+		}
+
+		@Override
+		public boolean keepsTcpPort() {
+			RunningNode running = MembershipFacade.this.node;
+			return running != null && running.tcpPort().isKept();
+		}
+
+		@Override
+		public boolean isTcpPortPending() {
+			RunningNode running = MembershipFacade.this.node;
+			return running != null && running.tcpPort().isPending();
 		}
 
 		@Override

@@ -529,7 +529,10 @@ public sealed interface Message {
 		LIFELINES(32, null),
 
 		/** The node forwards published events and requests missed events. */
-		PUBLICATIONS(16, MembershipExtension.GOSSIP, Published.class, EventOffer.class, EventRequest.class);
+		PUBLICATIONS(16, MembershipExtension.GOSSIP, Published.class, EventOffer.class, EventRequest.class),
+
+		/** The node needs no events with cache evictions, although it receives events. */
+		NO_CACHES(64, MembershipExtension.GOSSIP);
 
 		private static final Capability[] ALL = values();
 

@@ -432,6 +432,15 @@ public final class SwimProtocol {
 	}
 
 	/**
+	 * Sets whether this node tells the other members that it needs no cache evictions.
+	 * @param hasNoCaches whether the application has no clustered caches
+	 */
+	public void setHasNoCaches(boolean hasNoCaches) {
+		this.wiring.capabilities().setHasNoCaches(hasNoCaches);
+		updateCapabilities();
+	}
+
+	/**
 	 * Gossips this node's supported protocol extensions if they have changed. If this
 	 * node has stopped using member list digests (hashes), this method also cancels the
 	 * anti-entropy exchanges in progress.

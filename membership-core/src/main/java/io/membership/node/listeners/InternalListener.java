@@ -14,4 +14,9 @@ public interface InternalListener {
 	default void onEventDropped() {
 	}
 
+	/** Returns whether this listener of published events applies cache evictions. */
+	default boolean receivesEvictions() {
+		return false;
+	}
+
 }

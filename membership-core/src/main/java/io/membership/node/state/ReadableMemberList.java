@@ -16,6 +16,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.messaging.ReadableMembers;
+import io.membership.packet.Message;
 import io.membership.packet.Rumor;
 import io.membership.support.MemberStatuses;
 import io.membership.swim.state.MemberSnapshot;
@@ -208,6 +209,12 @@ public final class ReadableMemberList implements ReadableMembers {
 	@Override
 	public boolean isFinishing(MemberUri member) {
 		return this.finishing.contains(member);
+	}
+
+	@Override
+	public boolean hasNoCaches(MemberUri member) {
+		MemberSnapshot other = this.members.get(member);
+		return other != null && Message.Capability.NO_CACHES.isIn(other.state().supplement().capabilities());
 	}
 
 	private Member toMember(MemberSnapshot snapshot) {

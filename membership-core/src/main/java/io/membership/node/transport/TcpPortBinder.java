@@ -58,7 +58,7 @@ public final class TcpPortBinder {
 	private Runnable beforeClose = () -> {
 	};
 
-	private Mode mode = Mode.UNAVAILABLE;
+	private volatile Mode mode = Mode.UNAVAILABLE;
 
 	/** The address to bind, or {@code null} if the node does not use TCP. */
 	private @Nullable InetSocketAddress address;
@@ -107,6 +107,20 @@ public final class TcpPortBinder {
 	/** Returns whether the port is bound. May be called by any thread. */
 	public boolean isBound() {
 		return this.isBound;
+	}
+
+	/** Returns whether the port is bound and stays so. May be called by any thread. */
+	public boolean isKept() {
+		return this.mode == Mode.PERMANENT && this.isBound;
+	}
+
+	/**
+	 * Returns whether the node has yet to try to bind the port. May be called by any
+	 * thread.
+	 */
+	public boolean isPending() {
+		Mode current = this.mode;
+		return current == Mode.STARTING || (current == Mode.PERMANENT && !this.isBound);
 	}
 
 	/** Returns whether a node with the given settings may use its TCP port. */

@@ -38,6 +38,8 @@ public final class CapabilityNegotiator {
 
 	private boolean acceptsLifelines;
 
+	private boolean hasNoCaches;
+
 	private boolean rejectsLiveMembers;
 
 	public CapabilityNegotiator(Scheduler scheduler, Transport transport, AddressResolver resolver,
@@ -82,6 +84,7 @@ public final class CapabilityNegotiator {
 		return capability.isAllowedBy(this.options.get()) && switch (capability) {
 			case VIEW_DIGEST -> !this.table.hasAllowList() && !this.rejectsLiveMembers;
 			case LIFELINES -> this.acceptsLifelines;
+			case NO_CACHES -> this.hasNoCaches;
 			default -> true;
 		};
 	}
@@ -91,6 +94,10 @@ public final class CapabilityNegotiator {
 	 */
 	public void acceptsLifelines(boolean accepts) {
 		this.acceptsLifelines = accepts;
+	}
+
+	public void setHasNoCaches(boolean hasNoCaches) {
+		this.hasNoCaches = hasNoCaches;
 	}
 
 	/**
