@@ -109,8 +109,8 @@
 			<!-- Mutation testing of cache eviction: see docs/maintainers/measuring.md -->
 			<id>mutation-caches</id>
 			<properties>
-				<mutation.classes>io.membership.*.EvictionBroadcastingCache*,io.membership.*.CacheLoadTracker*,io.membership.*.CacheEvictionCoordinator,io.membership.*.CacheEvictionPublisher,io.membership.*.CacheEvictionReceiver,io.membership.*.CacheReplacement,io.membership.*.ReactiveTransactionEvictions*,io.membership.*.StaleCacheKeys,io.membership.*.EvictionHistory*,io.membership.*.EvictionSummaryPublisher,io.membership.*.MissedEvictionDetector</mutation.classes>
-				<mutation.tests>io.membership.*.autoconfigure.cache.*Tests,io.membership.*.MissedEvictionTests</mutation.tests>
+				<mutation.classes>io.membership.*.CacheLoadTracker*,io.membership.*.CacheEvictionCoordinator,io.membership.*.CacheEvictionPublisher,io.membership.*.CacheEvictionReceiver,io.membership.*.CacheReplacement,io.membership.*.ReactiveTransactionEvictions*,io.membership.*.cache.Eviction*,io.membership.*.RecentEvictions*,io.membership.*.CacheKeyTypes,io.membership.*.MissedEvictionDetector</mutation.classes>
+				<mutation.tests>io.membership.*.autoconfigure.cache.*Tests,io.membership.*.MissedEvictionTests,io.membership.*.EvictionTransportTests</mutation.tests>
 			</properties>
 			<dependencies>
 				<dependency>

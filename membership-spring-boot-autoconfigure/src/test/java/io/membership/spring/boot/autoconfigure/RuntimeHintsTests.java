@@ -172,7 +172,7 @@ class RuntimeHintsTests {
 			assertThat(files.filter(Files::isRegularFile)
 				.filter((file) -> use.matcher(contentOf(file.toFile(), StandardCharsets.UTF_8)).find())
 				.map((file) -> file.getFileName().toString().replace(".java", "")))
-				.containsOnly("BroadcastingCacheManagerPostProcessor", "CacheAspectDetector", "CacheKeyCodec",
+				.containsOnly("BroadcastingCacheManagerPostProcessor", "CacheAspectDetector", "CompositeKey",
 						"ClusterEventListenerValidator", "ClusterEventSender", "ClusterEventTypeRegistry",
 						"CovariantGetCacheInterceptor", "DashboardAsset", "FencingTransactionListener",
 						"LocalServiceDescriber", "MembershipOptionsFactory", "MembershipPropertyBinder",

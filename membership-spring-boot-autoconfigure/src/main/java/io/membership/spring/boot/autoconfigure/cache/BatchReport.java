@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * States that a source has published a numbered batch of evictions from a cache. A source
- * is one start of an instance. See "Cache evictions" in
- * docs/maintainers/wire-protocol.md.
+ * is one start of an instance. Only a batch of release {@code f6d0a6e1} has more than one
+ * eviction. See "Cache evictions" in docs/maintainers/wire-protocol.md.
  *
  * @param number the batch's number, from 1 for each source and cache, or 0 for none
  * @param ageMillis a lower bound of the batch's age
@@ -28,6 +28,10 @@ record BatchReport(String cache, long source, long number, long ageMillis) {
 
 	/** Keeps the arithmetic on received numbers from overflowing. */
 	private static final long MAX_VALUE = 1L << 53;
+
+	static boolean isInRange(long value) {
+		return value >= 0 && value < MAX_VALUE;
+	}
 
 	BatchReport next() {
 		return new BatchReport(this.cache, this.source, this.number + 1, 0);
@@ -61,8 +65,7 @@ record BatchReport(String cache, long source, long number, long ageMillis) {
 	private static void decode(String cache, List<?> numbers, List<BatchReport> reports) {
 		for (int i = 0; i + 2 < numbers.size(); i += 3) {
 			if (numbers.get(i) instanceof Long source && numbers.get(i + 1) instanceof Long number
-					&& numbers.get(i + 2) instanceof Long age && Math.min(number, age) >= 0
-					&& Math.max(number, age) < MAX_VALUE) {
+					&& numbers.get(i + 2) instanceof Long age && isInRange(number) && isInRange(age)) {
 				reports.add(new BatchReport(cache, source, number, age));
 			}
 		}

@@ -2,7 +2,11 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInterceptor;
@@ -12,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -22,6 +27,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NativeDetector;
@@ -45,7 +51,10 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	 */
 	private static final String RESET_CACHES = "resetCaches";
 
-	private final List<String> cacheNames;
+	/** The number of advisors that this class adds to a manager. */
+	private static final int ADVISORS = 2;
+
+	private final ListedCacheNames cacheNames;
 
 	private final SingletonSupplier<CacheEvictionCoordinator> coordinator;
 
@@ -56,13 +65,13 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	 * @param cacheNames the names of the caches whose evictions are broadcast
 	 * @param beans provides the {@link CacheEvictionCoordinator} bean
 	 */
-	BroadcastingCacheManagerPostProcessor(List<String> cacheNames, BeanFactory beans) {
+	BroadcastingCacheManagerPostProcessor(ListedCacheNames cacheNames, BeanFactory beans) {
 		this.cacheNames = cacheNames;
 		this.coordinator = SingletonSupplier.of(() -> beans.getBean(CacheEvictionCoordinator.class));
-		this.advisor = new DefaultPointcutAdvisor(new CacheAccessPointcut(), (MethodInterceptor) this::intercept);
+		this.advisor = new DefaultPointcutAdvisor(new CacheAccessPointcut(this), (MethodInterceptor) this::intercept);
 	}
 
-	List<String> cacheNames() {
+	ListedCacheNames cacheNames() {
 		return this.cacheNames;
 	}
 
@@ -99,21 +108,50 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	private @Nullable Object intercept(MethodInvocation invocation) throws Throwable {
 		CacheManager manager = (CacheManager) Objects.requireNonNull(invocation.getThis());
 		if (invocation.getMethod().getName().equals(GET_CACHE)) {
-			return decorate(manager, invocation.proceed());
+			Object result = invocation.proceed();
+			return (invocation.getArguments()[0] instanceof String name && result instanceof Cache cache)
+					? decorate(manager, name, cache, null) : result;
 		}
-		List<String> resetNames = manager.getCacheNames().stream().filter(this.cacheNames::contains).toList();
+		CacheEvictionCoordinator caches = this.coordinator.obtain();
+		Map<String, Cache> used = new TreeMap<>();
+		caches.knownCaches()
+			.forEach((name, cache) -> cache.handedOut().of(manager).forEach((each) -> used.put(name, each)));
+		List<String> others = manager.getCacheNames()
+			.stream()
+			.filter((name) -> this.cacheNames.matches(name) && !used.containsKey(name))
+			.toList();
 		Object result = invocation.proceed();
-		for (String name : resetNames) {
-			if (decorate(manager, manager.getCache(name)) instanceof Cache cache) {
-				cache.clear();
-			}
+		for (String name : others) {
+			Optional.ofNullable(manager.getCache(name)).ifPresent((cache) -> used.put(name, cache));
 		}
+		used.forEach((name, cache) -> EvictionBroadcastingCache.of(manager, cache, caches).clear());
 		return result;
 	}
 
-	private @Nullable Object decorate(CacheManager manager, @Nullable Object cache) {
-		return (cache instanceof Cache plain && this.cacheNames.contains(plain.getName()))
-				? EvictionBroadcastingCache.of(manager, plain, this.coordinator.obtain()) : cache;
+	/**
+	 * A manager may rename a cache, as for each tenant. Either name can be the listed
+	 * one.
+	 */
+	private @Nullable Cache decorate(CacheManager manager, String requestedName, @Nullable Cache cache,
+			@Nullable CacheOperation operation) {
+		if (cache == null || !(this.cacheNames.matches(requestedName) || this.cacheNames.matches(cache.getName()))) {
+			return cache;
+		}
+		return this.coordinator.obtain().handOut(manager, requestedName, cache, operation);
+	}
+
+	/**
+	 * Returns a function that works like a manager's {@code getCache}, and that omits its
+	 * proxy if only this class has advised it.
+	 */
+	static BiFunction<String, CacheOperation, @Nullable Cache> lookupWithoutProxy(CacheManager manager) {
+		if (manager instanceof Advised advised && advised.getAdvisorCount() == ADVISORS
+				&& advised.getAdvisors()[ADVISORS - 1] instanceof PointcutAdvisor last
+				&& last.getPointcut() instanceof CacheAccessPointcut pointcut
+				&& AopProxyUtils.getSingletonTarget(manager) instanceof CacheManager target) {
+			return (name, operation) -> pointcut.owner.decorate(target, name, target.getCache(name), operation);
+		}
+		return (name, operation) -> manager.getCache(name);
 	}
 
 	/**
@@ -193,7 +231,10 @@ final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisingBeanPo
 	 */
 	private static final class CacheAccessPointcut extends StaticMethodMatcherPointcut {
 
-		CacheAccessPointcut() {
+		private final BroadcastingCacheManagerPostProcessor owner;
+
+		CacheAccessPointcut(BroadcastingCacheManagerPostProcessor owner) {
+			this.owner = owner;
 			setClassFilter(CacheManager.class::isAssignableFrom);
 		}
 

@@ -1,12 +1,14 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
+import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +17,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -41,7 +45,13 @@ final class CacheEvictionCoordinator
 
 	private final ConfigurableApplicationContext context;
 
-	private final Map<String, CacheLoadTracker> loads = new ConcurrentHashMap<>();
+	private final Map<String, ClusteredCache> caches = new ConcurrentHashMap<>();
+
+	private final Map<String, Boolean> ignoredInWarmUp = new BoundedMap<>(16_384);
+
+	private final RecentEvictions recentEvictions;
+
+	private final CacheMeters meters;
 
 	/** The latest value of each entry that an open blocking transaction has replaced. */
 	private final Map<EvictionTarget, CacheReplacement> uncommitted = new ConcurrentHashMap<>();
@@ -59,7 +69,9 @@ final class CacheEvictionCoordinator
 	private volatile boolean hasStarted;
 
 	CacheEvictionCoordinator(CacheEvictionPublisher publisher, NonBlockingCacheEvictor evictor,
-			ConfigurableApplicationContext context) {
+			RecentEvictions recentEvictions, CacheMeters meters, ConfigurableApplicationContext context) {
+		this.recentEvictions = recentEvictions;
+		this.meters = meters;
 		this.context = context;
 		this.publisher = publisher;
 		this.evictor = evictor;
@@ -73,9 +85,66 @@ final class CacheEvictionCoordinator
 		return this.uncachedLoads;
 	}
 
+	ClusteredCache cache(String name) {
+		ClusteredCache known = this.caches.get(name);
+		return (known != null) ? known : create(name);
+	}
+
+	private ClusteredCache create(String name) {
+		synchronized (this.ignoredInWarmUp) {
+			return this.caches.computeIfAbsent(name, (any) -> {
+				ClusteredCache created = ClusteredCache.create(this.recentEvictions);
+				if (this.ignoredInWarmUp.remove(name) != null) {
+					created.loads().invalidateWarmUp();
+				}
+				return created;
+			});
+		}
+	}
+
+	/**
+	 * Records that an eviction is ignored, unless its cache has just become known. A
+	 * warm-up may have read the old value, and may still get that cache from a manager
+	 * that renames it.
+	 * @return whether the eviction can be ignored
+	 */
+	boolean ignore(String name) {
+		if (!isWarmingUp()) {
+			return true;
+		}
+		synchronized (this.ignoredInWarmUp) {
+			this.ignoredInWarmUp.put(name, true);
+			return !this.caches.containsKey(name);
+		}
+	}
+
+	/** Returns the clustered caches that this instance has used or evicted from. */
+	Map<String, ClusteredCache> knownCaches() {
+		return this.caches;
+	}
+
 	CacheLoadTracker loads(String cache) {
-		CacheLoadTracker known = this.loads.get(cache);
-		return (known != null) ? known : this.loads.computeIfAbsent(cache, (name) -> new CacheLoadTracker());
+		return cache(cache).loads();
+	}
+
+	/**
+	 * Decorates a cache that a manager has returned, and remembers it for other
+	 * instances' evictions.
+	 */
+	EvictionBroadcastingCache handOut(CacheManager manager, String requestedName, Cache cache,
+			@Nullable CacheOperation operation) {
+		if (cache instanceof EvictionBroadcastingCache decorated) {
+			// The manager delegates to another one, which has remembered the cache
+			return decorated;
+		}
+		ClusteredCache shared = cache(cache.getName());
+		if (!shared.handedOut().contains(manager, cache)) {
+			if (!shared.handedOut().isRenamed() && !requestedName.equals(cache.getName())) {
+				this.meters.onRenamed(cache.getName(), requestedName);
+			}
+			shared.handedOut().add(manager, requestedName, cache);
+		}
+		return new EvictionBroadcastingCache(manager, cache, this, shared, operation);
 	}
 
 	/** Only a context that {@code SpringApplication} has started has runners. */
@@ -121,9 +190,9 @@ final class CacheEvictionCoordinator
 	 * The outcome of the transaction may be unknown, for example if the commit throws.
 	 * The new value may then be wrong, so this instance evicts the key too.
 	 */
-	void onReplaced(Cache cache, EvictionTarget entry, CacheReplacement replacement) {
+	void onReplaced(Cache cache, EvictionTarget entry, CacheReplacement replacement, Runnable broadcast) {
 		if (!CurrentTransaction.exists()) {
-			broadcast(entry);
+			broadcast.run();
 			return;
 		}
 		this.uncommitted.put(entry, replacement);
@@ -134,13 +203,13 @@ final class CacheEvictionCoordinator
 			if (latest.isDisplaced()) {
 				evictLocally(cache, entry);
 			}
-			broadcast(entry);
+			broadcast.run();
 		});
 		CurrentTransaction.unlessCommitted(() -> {
 			this.uncommitted.remove(entry, replacement);
 			evictUncommitted(cache, entry);
 		});
-		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry));
+		CurrentTransaction.ifOutcomeUnknown(() -> evictEverywhere(cache, entry, broadcast));
 	}
 
 	/**
@@ -149,18 +218,18 @@ final class CacheEvictionCoordinator
 	 * The repetition is needed because other threads may cache the old value again before
 	 * the commit.
 	 */
-	void onEvicted(Cache cache, EvictionTarget entries) {
+	void onEvicted(Cache cache, EvictionTarget entries, Runnable broadcast) {
 		if (isBroadcastSuppressed()) {
 			return;
 		}
 		if (CurrentTransaction.exists()) {
-			Runnable eviction = () -> evictEverywhere(cache, entries);
+			Runnable eviction = () -> evictEverywhere(cache, entries, broadcast);
 			CurrentTransaction.afterCommit(this, eviction);
 			CurrentTransaction.unlessCommitted(() -> evictUncommitted(cache, entries));
 			CurrentTransaction.ifOutcomeUnknown(eviction);
 		}
 		else {
-			broadcast(entries);
+			broadcast.run();
 		}
 	}
 
@@ -170,7 +239,8 @@ final class CacheEvictionCoordinator
 	 * loader can block the eviction, because that loader may need the same event loop.
 	 * @param committed the value that may stay cached, if any
 	 */
-	void afterReactiveTransaction(Cache cache, EvictionTarget entries, @Nullable CacheReplacement committed) {
+	void afterReactiveTransaction(Cache cache, EvictionTarget entries, @Nullable CacheReplacement committed,
+			Runnable broadcast) {
 		CacheLoadTracker tracker = loads(entries.cache());
 		tracker.onEviction(entries.key(), false);
 		if (committed == null || committed.isDisplaced()) {
@@ -181,7 +251,7 @@ final class CacheEvictionCoordinator
 				this.evictor.evictOnCallingThread(entries, (affected) -> remove(cache, affected));
 			}
 		}
-		broadcast(entries);
+		broadcast.run();
 	}
 
 	private void evictUncommitted(Cache cache, EvictionTarget entries) {
@@ -190,15 +260,27 @@ final class CacheEvictionCoordinator
 		}
 	}
 
-	private void evictEverywhere(Cache cache, EvictionTarget entries) {
+	private void evictEverywhere(Cache cache, EvictionTarget entries, Runnable broadcast) {
 		loads(entries.cache()).onEviction(entries.key(), false);
 		evictLocally(cache, entries);
-		broadcast(entries);
+		broadcast.run();
 	}
 
 	/** Evicts entries from the local cache without broadcasting. */
 	void evictLocally(Cache cache, EvictionTarget entries) {
-		this.evictor.evict(entries, (affected) -> remove(cache, affected));
+		this.evictor.evictInOrder(List.of(removalOf(List.of(cache), entries, () -> {
+		})));
+	}
+
+	/**
+	 * Returns the step that removes entries from the caches that one manager has for a
+	 * name.
+	 * @param preparation runs just before the removal
+	 */
+	NonBlockingCacheEvictor.Step removalOf(List<Cache> targets, EvictionTarget entries, Runnable preparation) {
+		boolean mayBlock = targets.size() != 1 || cache(entries.cache()).mayBlock(targets.get(0));
+		return new NonBlockingCacheEvictor.Step(preparation, entries, mayBlock,
+				(affected) -> targets.forEach((cache) -> remove(cache, affected)));
 	}
 
 	/**
@@ -210,15 +292,20 @@ final class CacheEvictionCoordinator
 		runWithoutBroadcast((key != null) ? () -> cache.evict(key) : cache::invalidate);
 	}
 
-	void broadcast(EvictionTarget entries) {
+	/**
+	 * Encodes the key at once, because the application may modify a list before the
+	 * commit.
+	 */
+	Runnable prepareBroadcast(EvictionTarget entries) {
 		Object key = entries.key();
 		Object encoded = (key != null) ? CacheKeyCodec.encode(key) : null;
-		if (key != null && encoded == null && this.cachesWithUnsupportedKeys.add(entries.cache())) {
+		if (key != null && CacheKeyCodec.UNSUPPORTED.equals(encoded)
+				&& this.cachesWithUnsupportedKeys.add(entries.cache())) {
 			logger.warn("An evicted key cannot be sent, so other instances clear the whole cache: cache={} keyType={}. "
-					+ "Use a String, Integer, Long, Boolean, UUID or LocalDate as the key, or several non-null "
-					+ "parameters of these types.", entries.cache(), key.getClass().getName());
+					+ "Use strings, numbers, enums, the JDK's value types, or records and lists of them, with at most 65,000 characters.",
+					entries.cache(), key.getClass().getName());
 		}
-		this.publisher.add(entries.cache(), (staleKeys) -> staleKeys.add(encoded));
+		return () -> this.publisher.add(entries.cache(), encoded);
 	}
 
 	boolean isBroadcastSuppressed() {

@@ -1,25 +1,29 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-import io.membership.EventRejectedException;
-import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
+import io.membership.MessageException;
+import io.membership.messaging.EvictionTopic;
+import io.membership.node.MembershipFacade;
+import io.membership.node.listeners.InternalListener;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
-import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
-import io.membership.spring.boot.autoconfigure.internal.trace.CapturedTraceContext;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import io.membership.spring.boot.autoconfigure.internal.trace.TraceHeaders;
 import io.membership.support.LogThrottle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,39 +32,24 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Batches local cache evictions and publishes them to the other instances. A batch that
- * the node rejects, for example because it has not started yet, is retried later.
- * Thread-safe.
+ * Appends this instance's evictions to the {@link EvictionLog}, and drives the two
+ * carriers that read it. Evictions wait while the node has not started. Thread-safe.
  */
 final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	/**
-	 * Name of the event, which maps cache names to lists of encoded keys. An empty list
-	 * means that the whole cache is stale.
+	 * How often the timeouts and retries of the carriers are checked while they have
+	 * work.
 	 */
-	static final String EVENT = "membership.cache";
+	static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-	/** The time to wait for more keys after the first key is added to a batch. */
-	static final Duration BATCH_DELAY = Duration.ofMillis(10);
+	private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
 
-	/**
-	 * The delay between consecutive batches, so that one instance cannot exhaust the
-	 * cluster-wide event rate limit.
-	 */
-	static final Duration MIN_BATCH_INTERVAL = Duration.ofMillis(500);
+	private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
-	/** How often the shutdown retries a last batch that the rate limit has rejected. */
-	private static final int LAST_BATCH_RETRIES = 20;
-
-	private static final Duration LAST_BATCH_RETRY_DELAY = Duration.ofMillis(100);
-
-	/** This many consecutive rejections delay an eviction by more than a second. */
-	private static final int REJECTIONS_BEFORE_WARNING = 3;
+	private static final Duration SHUTDOWN_POLL_INTERVAL = Duration.ofMillis(5);
 
 	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionPublisher.class);
-
-	static final CounterDefinition EVENT_COUNTER = new CounterDefinition("membership.cache.evictions",
-			"Cache eviction events sent to or received from other instances", "cache", "direction");
 
 	/** Keeps the node, because a context that is closing finds no beans. */
 	private final SingletonSupplier<Membership> membership;
@@ -73,229 +62,284 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private final ClusterEventTracing tracing;
 
-	private final Object publishLock = new Object();
+	private final CacheMeters meters;
 
-	private Map<String, StaleCacheKeys> pending = new TreeMap<>();
+	private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
 
-	private boolean isScheduled;
-
-	/**
-	 * Identifies this start. Processes that are restored from one checkpoint must differ.
-	 */
-	private volatile long source;
+	private final AtomicBoolean isExpiryScheduled = new AtomicBoolean();
 
 	private final LogThrottle unsentWarning = new LogThrottle(logger);
 
-	private final LogThrottle delayWarning = new LogThrottle(logger);
+	/** The evictions from before the node runs. Their source is not chosen yet. */
+	private EvictionLog waiting = new EvictionLog(0);
 
-	/** The consecutive rejections by a running node. Guarded by {@link #publishLock}. */
-	private long rejections;
+	/**
+	 * The number of evictions by cache that are neither counted as sent nor as unsent.
+	 */
+	private Map<String, Long> uncounted = new TreeMap<>();
 
-	/** Guarded by {@link #publishLock}. */
-	private final Set<String> overflowedCaches = new HashSet<>();
+	private volatile @Nullable Source source;
+
+	private volatile Runnable summaryRequest = () -> {
+	};
 
 	/**
 	 * Creates a publisher.
-	 * @param membership publishes the events
-	 * @param context the context that runs this publisher, and provides the meters
+	 * @param membership provides the node, which may depend on a bean that evicts
+	 * @param context the context that runs this publisher
 	 */
 	CacheEvictionPublisher(ObjectProvider<Membership> membership, NodeTimer timer, EvictionHistories histories,
-			ConfigurableApplicationContext context, ClusterEventTracing tracing) {
+			ConfigurableApplicationContext context, ClusterEventTracing tracing, CacheMeters meters) {
 		super(ShutdownOrder.FLUSH_PHASE);
 		this.membership = SingletonSupplier.of((Supplier<Membership>) membership::getObject);
 		this.timer = timer;
 		this.histories = histories;
 		this.context = context;
 		this.tracing = tracing;
+		this.meters = meters;
+	}
+
+	/** Sets what runs if a member may have got some evictions from neither carrier. */
+	void onSummaryNeeded(Runnable action) {
+		this.summaryRequest = action;
 	}
 
 	/**
-	 * Applies a change to the pending batch of a cache and schedules its publication.
+	 * Sends an eviction. Waits only if the context has already closed.
+	 * @param key the encoded key, or {@code null} for the whole cache
 	 */
-	void add(String cache, Consumer<StaleCacheKeys> change) {
-		boolean isLate;
+	void add(String cache, @Nullable Object key) {
+		TraceHeaders trace = this.tracing.traceBatchItem(EvictionEvent.NAME);
+		Source current = openSource();
 		synchronized (this) {
-			StaleCacheKeys staleKeys = this.pending.computeIfAbsent(cache, (name) -> new StaleCacheKeys());
-			change.accept(staleKeys);
-			staleKeys.addCause(this.tracing.captureContext());
-			if (!this.isScheduled) {
-				schedule(BATCH_DELAY);
+			// Another thread may have opened the source meanwhile
+			current = (current != null) ? current : this.source;
+			if (current != null) {
+				current.append(cache, key, trace);
 			}
-			isLate = !isRunning() && this.context.isClosed();
+			else {
+				this.waiting.append(cache, key, trace, 0);
+			}
+			this.uncounted.merge(cache, 1L, Long::sum);
 		}
-		if (isLate) {
-			flush();
-			discardPending();
+		if (current != null) {
+			current.sendDue();
 		}
-	}
-
-	private void schedule(Duration delay) {
-		this.isScheduled = isRunning();
 		if (isRunning()) {
-			this.timer.schedule(delay, this::flushAndReschedule);
+			checkSoon();
+		}
+		else if (this.context.isClosed()) {
+			finish();
 		}
 	}
 
-	private void flushAndReschedule() {
-		boolean published = flush();
+	/**
+	 * Returns the source, once the node runs. Each start has another one, because several
+	 * processes can be restored from one checkpoint.
+	 */
+	private @Nullable Source openSource() {
+		Source current = this.source;
+		if (current != null || !isRunning() || !NodeState.isRunning(node())) {
+			return current;
+		}
+		Source opened = new Source(node(),
+				new EvictionLog(this.timer.platform().createRandom().nextLong(Long.MAX_VALUE)));
 		synchronized (this) {
-			this.isScheduled = false;
-			if (published || !this.pending.isEmpty()) {
-				schedule(MIN_BATCH_INTERVAL);
+			if (this.source == null) {
+				this.waiting.cachesWithDroppedEvictions()
+					.forEach((cache) -> opened.append(cache, CacheKeyCodec.UNSUPPORTED, null));
+				this.waiting.entriesAfter(0)
+					.forEach((entry) -> opened.append(entry.eviction().cache(), entry.eviction().key(), entry.trace()));
+				this.waiting = new EvictionLog(0);
+				this.source = opened;
 			}
+			return this.source;
 		}
-	}
-
-	/**
-	 * Publishes the pending batch. Returns {@code false} if nothing was pending. This
-	 * method sends the batch under a separate lock, which {@link #add} does not take. A
-	 * thread that evicts a key therefore never waits for the send.
-	 */
-	private boolean flush() {
-		synchronized (this.publishLock) {
-			Map<String, StaleCacheKeys> batch = drainPending();
-			if (!batch.isEmpty()) {
-				publish(batch);
-			}
-			return !batch.isEmpty();
-		}
-	}
-
-	private synchronized Map<String, StaleCacheKeys> drainPending() {
-		Map<String, StaleCacheKeys> batch = this.pending;
-		this.pending = new TreeMap<>();
-		return batch;
-	}
-
-	private void publish(Map<String, StaleCacheKeys> batch) {
-		batch.forEach(this::warnOfFirstOverflow);
-		try {
-			send(batch);
-			this.rejections = 0;
-			batch.keySet().forEach((cache) -> EVENT_COUNTER.increment(this.context.getBeanFactory(), cache, "sent"));
-		}
-		catch (EventRejectedException ex) {
-			logger.debug("The eviction event for the caches {} was rejected and will be retried", batch.keySet(), ex);
-			requeue(batch);
-			if (NodeState.isRunning(node()) && ++this.rejections == REJECTIONS_BEFORE_WARNING) {
-				this.delayWarning.warn(
-						"Evictions cannot be sent yet, so other instances keep stale values: caches={}. {}. "
-								+ "Still retrying. If the rate is too high, evict less often or use a shared cache.",
-						batch.keySet(), ex.getMessage());
-			}
-		}
-		catch (RuntimeException ex) {
-			if (!(ex instanceof InvalidPayloadException) || !publishSmaller(batch)) {
-				logger.error("Failed to publish evictions for the caches {}. Other instances may keep stale values.",
-						batch.keySet(), ex);
-			}
-		}
-	}
-
-	private void warnOfFirstOverflow(String cache, StaleCacheKeys staleKeys) {
-		if (staleKeys.hasOverflowed() && this.overflowedCaches.add(cache)) {
-			logger
-				.warn("Too many keys were evicted at once, so other instances clear the whole cache: cache={}. A batch "
-						+ "holds {} keys, and must fit in one packet. Spread bulk changes over time, or use shorter keys.",
-						cache, StaleCacheKeys.MAX_KEYS);
-		}
-	}
-
-	/**
-	 * Splits a batch by cache first, so that no cache is cleared for the keys of another.
-	 */
-	private boolean publishSmaller(Map<String, StaleCacheKeys> batch) {
-		if (batch.size() > 1) {
-			batch.forEach((cache, staleKeys) -> publish(Map.of(cache, staleKeys)));
-			return true;
-		}
-		StaleCacheKeys staleKeys = batch.values().iterator().next();
-		if (staleKeys.keys().isEmpty()) {
-			return false;
-		}
-		logger.debug("The evicted keys do not fit in one event, so other instances will clear the cache {}",
-				batch.keySet());
-		staleKeys.markOverflowed();
-		publish(batch);
-		return true;
-	}
-
-	private synchronized void requeue(Map<String, StaleCacheKeys> batch) {
-		batch.forEach((cache, staleKeys) -> this.pending.merge(cache, staleKeys, StaleCacheKeys::merge));
 	}
 
 	private Membership node() {
 		return this.membership.obtain();
 	}
 
-	private void send(Map<String, StaleCacheKeys> batch) {
-		long now = this.timer.now().millis();
-		List<BatchReport> previous = batch.keySet()
-			.stream()
-			.map((cache) -> this.histories.of(cache).latestOf(this.source, now))
-			.toList();
-		Map<String, Object> event = new TreeMap<>();
-		batch.forEach((cache, staleKeys) -> event.put(cache, staleKeys.keys()));
-		event.put(BatchReport.PREVIOUS, BatchReport.encode(previous));
-		// A batch that is too large must not appear as a failed span
-		node().checkPublishable(EVENT, event);
-		this.tracing.publish(node(), EVENT, event,
-				batch.values().stream().map(StaleCacheKeys::causes).reduce(List.of(), CapturedTraceContext::merge));
-		previous.forEach((report) -> this.histories.of(report.cache()).applyOwnAfter(report, now));
+	/**
+	 * Returns the listener that notices the node's start, and new and returning members.
+	 */
+	MembershipListener memberListener() {
+		return new MemberListener();
+	}
+
+	private void checkSoon() {
+		if (!this.isCheckScheduled.get() && this.isCheckScheduled.compareAndSet(false, true)) {
+			this.timer.schedule(CHECK_INTERVAL, this::check);
+		}
+	}
+
+	private void check() {
+		this.isCheckScheduled.set(false);
+		Source current = openSource();
+		if (current == null || !NodeState.isRunning(node())) {
+			return;
+		}
+		current.sendDue();
+		takeUncounted().forEach((cache, count) -> this.meters.countEvictions(cache, "sent", count));
+		if (!current.announce() || current.sender.hasUnconfirmed()) {
+			checkSoon();
+		}
+		expireLater(current.log);
+	}
+
+	private void expireLater(EvictionLog log) {
+		if (log.expire(this.timer.millis()) && this.isExpiryScheduled.compareAndSet(false, true)) {
+			this.timer.schedule(EXPIRY_INTERVAL, () -> {
+				this.isExpiryScheduled.set(false);
+				checkSoon();
+			});
+		}
+	}
+
+	private synchronized Map<String, Long> takeUncounted() {
+		Map<String, Long> counts = this.uncounted;
+		this.uncounted = new TreeMap<>();
+		return counts;
 	}
 
 	@Override
-	public synchronized void start() {
-		this.source = this.timer.platform().createRandom().nextLong(Long.MAX_VALUE);
+	public void start() {
+		this.source = null;
 		setRunning(true);
-		if (!this.pending.isEmpty()) {
-			schedule(BATCH_DELAY);
+		checkSoon();
+	}
+
+	/**
+	 * Sends what is left if the node stops in the next phase. Later evictions then wait
+	 * for a restart.
+	 */
+	@Override
+	public void stop() {
+		if (!this.context.isClosed()) {
+			flush();
+			setRunning(false);
+			this.source = null;
+		}
+		else if (NodeState.engine(node()) == null) {
+			finish();
 		}
 	}
 
 	/**
-	 * Publishes the last batch if the node stops in the next phase. Later evictions then
-	 * wait for a restart.
+	 * Sends what is left after all beans are destroyed, and reports what cannot be sent.
 	 */
-	@Override
-	public void stop() {
-		if (NodeState.engine(node()) == null || !this.context.isClosed()) {
-			publishLastBatch();
-		}
-	}
-
-	private void publishLastBatch() {
-		synchronized (this) {
-			setRunning(false);
-		}
-		Membership node = node();
-		flush();
-		for (int i = 0; i < LAST_BATCH_RETRIES && hasPending() && NodeState.isRunning(node); i++) {
-			LockSupport.parkNanos(LAST_BATCH_RETRY_DELAY.toNanos());
-			flush();
-		}
-	}
-
-	private synchronized boolean hasPending() {
-		return !this.pending.isEmpty();
-	}
-
-	/** Publishes the last batch, after all beans are destroyed. */
 	void finish() {
-		if (isRunning()) {
-			publishLastBatch();
-		}
-		discardPending();
+		flush();
+		setRunning(false);
+		reportUnsent(takeUncounted());
 	}
 
-	private void discardPending() {
-		Set<String> caches = drainPending().keySet();
-		if (!caches.isEmpty()) {
+	private void flush() {
+		Source current = openSource();
+		if (current == null || !NodeState.isRunning(node())) {
+			return;
+		}
+		await(() -> {
+			current.sender.sendDue();
+			return !current.sender.expectsReply();
+		});
+		current.sender.stopWaiting();
+		await(current.events::publish);
+		if (current.log.dropped() < current.log.last()) {
+			// A node that has left may not have heard of the latest members
+			this.summaryRequest.run();
+		}
+		Set<String> unsent = current.log.cachesAfter(current.events.position());
+		Map<String, Long> counts = takeUncounted();
+		counts.keySet().removeAll(unsent);
+		counts.forEach((cache, count) -> this.meters.countEvictions(cache, "sent", count));
+		reportUnsent(unsent.stream().collect(Collectors.toMap(Function.identity(), (cache) -> 1L)));
+	}
+
+	private void await(BooleanSupplier isDone) {
+		long deadline = this.timer.millis() + SHUTDOWN_TIMEOUT.toMillis();
+		boolean mayContinue = true;
+		while (!isDone.getAsBoolean() && mayContinue) {
+			mayContinue = this.timer.millis() < deadline && this.timer.sleep(SHUTDOWN_POLL_INTERVAL);
+		}
+	}
+
+	private void reportUnsent(Map<String, Long> counts) {
+		if (!counts.isEmpty()) {
 			this.unsentWarning.warn("Evictions from the caches {} were not sent, because this instance has stopped or "
 					+ "the cluster has too many events. Other instances may keep stale values. Let the shutdown "
-					+ "wait for the threads that evict.", caches);
-			caches.forEach((cache) -> EVENT_COUNTER.increment(this.context.getBeanFactory(), cache, "unsent"));
+					+ "wait for the threads that evict.", counts.keySet());
+			counts.forEach((cache, count) -> this.meters.countEvictions(cache, "unsent", count));
 		}
+	}
+
+	private final class MemberListener implements MembershipListener, InternalListener {
+
+		@Override
+		public boolean isPrompt() {
+			return true;
+		}
+
+		@Override
+		public void onEvent(MembershipEvent event) {
+			checkSoon();
+		}
+
+	}
+
+	/** The log of one start, with its carriers. */
+	private final class Source {
+
+		private final EvictionLog log;
+
+		private final @Nullable EvictionTopic topic;
+
+		private final EvictionSender sender;
+
+		private final EvictionEventPublisher events;
+
+		private boolean isAnnounced;
+
+		Source(Membership node, EvictionLog log) {
+			NodeTimer clock = CacheEvictionPublisher.this.timer;
+			MembershipFacade engine = NodeState.engine(node);
+			EvictionTopic connections = (engine != null) ? engine.evictionTopic() : null;
+			this.log = log;
+			this.topic = connections;
+			this.sender = new EvictionSender(log, connections, clock::millis);
+			this.events = new EvictionEventPublisher(node, log, this.sender::eventsNeededAfter,
+					() -> connections != null && connections.canSend(), clock,
+					CacheEvictionPublisher.this.summaryRequest);
+		}
+
+		void append(String cache, @Nullable Object key, @Nullable TraceHeaders trace) {
+			long now = CacheEvictionPublisher.this.timer.millis();
+			Eviction eviction = this.log.append(cache, key, trace, now);
+			CacheEvictionPublisher.this.histories
+				.settle(new BatchReport(cache, this.log.source(), eviction.number(), 0), now);
+		}
+
+		void sendDue() {
+			this.sender.sendDue();
+			this.events.publishSoon();
+		}
+
+		/**
+		 * Returns whether nothing is left to announce. Confined to the timer's thread.
+		 */
+		boolean announce() {
+			try {
+				this.isAnnounced = this.isAnnounced || this.topic == null || this.topic.announce();
+			}
+			catch (MessageException ex) {
+				logger.info("This instance receives evictions only as events, which have a low rate. {}",
+						ex.getMessage());
+				this.isAnnounced = true;
+			}
+			return this.isAnnounced;
+		}
+
 	}
 
 }

@@ -1,103 +1,119 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.util.List;
 import java.util.Map;
 
 import io.membership.Membership;
 import io.membership.PublishedEvent;
+import io.membership.PublishedEventListener;
+import io.membership.ReceivedMessage;
+import io.membership.TopicRegistration;
+import io.membership.node.MembershipFacade;
 import io.membership.node.listeners.InternalListener;
-import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanClassLoaderAware;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.util.ClassUtils;
 
 /**
- * Receives eviction events from other instances and applies them to the local caches,
- * without broadcasting them again.
+ * Passes the node's requests and events with evictions to the {@link EvictionInbox}. It
+ * keeps receiving while beans are destroyed, because tasks may still read the caches.
  */
-final class CacheEvictionReceiver extends PublishedEventReceiver implements InternalListener {
+final class CacheEvictionReceiver
+		implements PublishedEventListener, InternalListener, BeanClassLoaderAware, InitializingBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionReceiver.class);
 
-	private final ClusteredCacheRegistry registry;
+	private final Membership membership;
 
-	private final MissedEvictionDetector detector;
+	private final @Nullable MembershipFacade engine;
 
-	private final BeanFactory beans;
+	private final EvictionInbox inbox;
 
-	/**
-	 * Creates a receiver.
-	 * @param registry the caches that take part in cluster-wide eviction
-	 * @param detector follows which evictions have arrived
-	 * @param beans provides the meters
-	 */
-	CacheEvictionReceiver(Membership membership, ClusteredCacheRegistry registry, MissedEvictionDetector detector,
-			BeanFactory beans, ClusterEventTracing tracing) {
-		super("membership-cache", membership, tracing);
-		this.registry = registry;
-		this.detector = detector;
-		this.beans = beans;
+	private final EvictionSummaryPublisher summaries;
+
+	private volatile @Nullable ClassLoader classLoader;
+
+	private volatile @Nullable TopicRegistration registration;
+
+	CacheEvictionReceiver(Membership membership, EvictionInbox inbox, EvictionSummaryPublisher summaries) {
+		this.membership = membership;
+		this.engine = NodeState.engine(membership);
+		this.inbox = inbox;
+		this.summaries = summaries;
 	}
 
-	/** Keeps receiving, because tasks may read the caches while beans are destroyed. */
+	/** A cache provider may look up the application's classes. */
 	@Override
-	public void destroy() {
+	public void setBeanClassLoader(ClassLoader classLoader) {
+		this.classLoader = classLoader;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.membership.addPublishedEventListener(this);
+		if (this.engine != null) {
+			this.registration = this.engine.evictionTopic().open(this::respond);
+			if (NodeState.isRunning(this.membership)) {
+				// A child context has added the feature, and the others have sent nothing
+				// so far
+				this.summaries.requestSoon();
+			}
+		}
+	}
+
+	void unregister() {
+		this.membership.removePublishedEventListener(this);
+		TopicRegistration current = this.registration;
+		if (current != null) {
+			current.close();
+		}
+	}
+
+	/** An empty reply makes the sender use events, which every release understands. */
+	private byte[] respond(ReceivedMessage request) {
+		EvictionBatch batch = EvictionRequestCodec.decode(request.content());
+		if (batch == null) {
+			logger.debug("Refusing evictions that cannot be read: sender={}", request.sender());
+			return new byte[0];
+		}
+		return this.inbox.onRequest(request.sender(), batch).encode();
+	}
+
+	@Override
+	public boolean receivesEvictions() {
+		return true;
+	}
+
+	@Override
+	public String threadName() {
+		return "membership-cache";
 	}
 
 	@Override
 	public void onPublished(PublishedEvent event) {
-		if (event.name().equals(CacheEvictionPublisher.EVENT) && event.value() instanceof Map<?, ?> value) {
-			this.detector.onEvent(value, event.age());
-			super.onPublished(event);
+		if (event.name().equals(EvictionEvent.NAME) && event.value() instanceof Map<?, ?> value) {
+			ClassLoader previous = ClassUtils.overrideThreadContextClassLoader(this.classLoader);
+			try {
+				this.inbox.onEvent(event.origin(), value, event.age(),
+						this.engine != null && this.engine.evictionTopic().canReceive());
+			}
+			finally {
+				if (previous != null) {
+					Thread.currentThread().setContextClassLoader(previous);
+				}
+			}
 		}
 	}
 
 	@Override
 	public void onEventDropped() {
-		this.detector.onEventDropped();
-	}
-
-	@Override
-	protected boolean accepts(PublishedEvent event) {
-		return event.value() instanceof Map<?, ?> caches && caches.keySet()
-			.stream()
-			.anyMatch((name) -> name instanceof String text && this.registry.contains(text));
-	}
-
-	@Override
-	protected void receive(PublishedEvent event) {
-		if (event.value() instanceof Map<?, ?> caches) {
-			caches.forEach((name, keys) -> {
-				if (name instanceof String text && this.registry.contains(text)) {
-					logger.debug("Applying an eviction from another instance: cache={} keys={} origin={}", text, keys,
-							event.origin());
-					evict(text, keys);
-				}
-			});
-		}
-	}
-
-	private void evict(String name, @Nullable Object keys) {
-		CacheEvictionPublisher.EVENT_COUNTER.increment(this.beans, name, "received");
-		this.registry.evictLocally(name, decodeKeys(keys));
-	}
-
-	/**
-	 * Decodes the keys to evict. An empty result means that the whole cache must be
-	 * cleared. The result is empty if any key cannot be decoded. For example, a newer
-	 * release of this library may send a key type that this release does not know.
-	 */
-	private static List<Object> decodeKeys(@Nullable Object keys) {
-		try {
-			return (keys instanceof List<?> list) ? list.stream().map(CacheKeyCodec::decode).toList() : List.of();
-		}
-		catch (RuntimeException ex) {
-			logger.debug("Clearing the whole cache, because one of these keys cannot be decoded: {}", keys, ex);
-			return List.of();
-		}
+		this.summaries.requestSoon();
+		// The event may have been another instance's request
+		this.summaries.publishSoon();
 	}
 
 }

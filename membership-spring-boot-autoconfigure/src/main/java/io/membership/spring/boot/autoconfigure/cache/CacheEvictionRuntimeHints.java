@@ -13,7 +13,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Registers the native-image hints that the proxies of cache managers,
- * {@link CacheKeyCodec}, {@link CacheAspectDetector} and
+ * {@link CompositeKey}, {@link CacheAspectDetector} and
  * {@link CovariantGetCacheInterceptor} need.
  */
 final class CacheEvictionRuntimeHints implements RuntimeHintsRegistrar {
@@ -22,8 +22,8 @@ final class CacheEvictionRuntimeHints implements RuntimeHintsRegistrar {
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-		if (CacheKeyCodec.SIMPLE_KEY_PARAMS != null) {
-			hints.reflection().registerField(CacheKeyCodec.SIMPLE_KEY_PARAMS);
+		if (CompositeKey.SIMPLE_KEY_PARAMS != null) {
+			hints.reflection().registerField(CompositeKey.SIMPLE_KEY_PARAMS);
 		}
 		hints.reflection().registerMethod(CacheAspectDetector.TRIAL_METHOD, ExecutableMode.INVOKE);
 		hints.reflection().registerType(Cache.class, MemberCategory.INVOKE_PUBLIC_METHODS);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.support.NullValue;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
@@ -50,6 +51,15 @@ final class CacheInspector {
 		return holds(cache, key, (cached) -> cached != value && !isCertainlyUnchanged(cached, value));
 	}
 
+	/** Returns whether the cache is a map in memory that has no loader of its own. */
+	static boolean isPlainLocalCache(Cache cache) {
+		if (cache.getClass() == ConcurrentMapCache.class) {
+			return cache.getNativeCache().getClass() == ConcurrentHashMap.class;
+		}
+		return cache.getClass().getName().equals("org.springframework.cache.caffeine.CaffeineCache")
+				&& !CaffeineQuietReader.hasLoader(cache.getNativeCache());
+	}
+
 	/** Returns whether the cache applies a put or an eviction only after the commit. */
 	static boolean isTransactionAware(Cache cache) {
 		return TRANSACTION_AWARE_PRESENT && cache instanceof TransactionAwareCacheDecorator;
@@ -83,6 +93,10 @@ final class CacheInspector {
 	private static final class CaffeineQuietReader {
 
 		private CaffeineQuietReader() {
+		}
+
+		static boolean hasLoader(Object entries) {
+			return entries instanceof com.github.benmanes.caffeine.cache.LoadingCache<?, ?>;
 		}
 
 		static boolean hasEntries(Object entries) {

@@ -1,96 +1,242 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.lang.reflect.Field;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Currency;
+import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
-import org.springframework.cache.interceptor.SimpleKey;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.util.Assert;
 
 /**
- * Encodes cache keys for the network and decodes them. Each key is encoded as a letter
- * for its type, followed by its text. The type is needed because a decoded key must equal
- * the original: for example, the Integer 1 does not equal the Long 1. Keys of unsupported
- * types cannot be encoded.
+ * Encodes cache keys as texts and lists, and decodes them. A text begins with a letter
+ * for its type, because a decoded key must equal the original: the Integer 1 does not
+ * equal the Long 1. See "Cache evictions" in docs/maintainers/wire-protocol.md.
+ * <p>
+ * Every release clears the cache if it cannot decode a key.
  */
 final class CacheKeyCodec {
 
-	/**
-	 * The private field in which {@link SimpleKey} stores the method arguments. It is
-	 * read by reflection, because {@code SimpleKey} has no getter for it.
-	 */
-	static final @Nullable Field SIMPLE_KEY_PARAMS = findParamsField(SimpleKey::new);
+	/** Stands for a key that cannot be encoded. */
+	static final String UNSUPPORTED = "?";
 
-	private static final Map<Class<?>, Character> TYPE_LETTERS = Map.of(String.class, 's', Integer.class, 'i',
-			Long.class, 'l', Boolean.class, 'b', UUID.class, 'u', LocalDate.class, 'd');
+	/** The maximum size of an encoded key, by {@link #sizeOf}. */
+	static final int MAX_SIZE = 65_536;
 
-	private static final Map<Character, Function<String, Object>> PARSERS = Map.of('s', (text) -> text, 'i',
-			Integer::valueOf, 'l', Long::valueOf, 'b', Boolean::valueOf, 'u', UUID::fromString, 'd', LocalDate::parse);
+	/** The maximum number of levels in a key, of which a simple key has one. */
+	static final int MAX_DEPTH = 8;
+
+	private static final int SIZE_OF_A_PART = 8;
+
+	/** Parsing a huge number would take quadratic time. */
+	private static final int MAX_VALUE_LENGTH = 4096;
+
+	private static final String NULL = "n";
+
+	private static final List<ValueType<?>> VALUE_TYPES = List.of(ValueType.of("i", Integer.class, Integer::valueOf),
+			ValueType.of("l", Long.class, Long::valueOf), ValueType.of("b", Boolean.class, Boolean::valueOf),
+			ValueType.of("u", UUID.class, UUID::fromString), ValueType.of("d", LocalDate.class, LocalDate::parse),
+			ValueType.named(Byte.class, Byte::valueOf), ValueType.named(Short.class, Short::valueOf),
+			ValueType.named(Float.class, Float::valueOf), ValueType.named(Double.class, Double::valueOf),
+			ValueType.named(Character.class, (text) -> text.charAt(0)),
+			ValueType.named(BigInteger.class, BigInteger::new), ValueType.named(BigDecimal.class, BigDecimal::new),
+			ValueType.named(Instant.class, Instant::parse), ValueType.named(LocalTime.class, LocalTime::parse),
+			ValueType.named(LocalDateTime.class, LocalDateTime::parse),
+			ValueType.named(OffsetTime.class, OffsetTime::parse),
+			ValueType.named(OffsetDateTime.class, OffsetDateTime::parse),
+			ValueType.named(ZonedDateTime.class, ZonedDateTime::parse), ValueType.named(Year.class, Year::parse),
+			ValueType.named(YearMonth.class, YearMonth::parse), ValueType.named(MonthDay.class, MonthDay::parse),
+			ValueType.named(Duration.class, Duration::parse), ValueType.named(Period.class, Period::parse),
+			ValueType.named(ZoneId.class, ZoneId::of), ValueType.named(Currency.class, Currency::getInstance),
+			ValueType.named(URI.class, URI::create),
+			new ValueType<>("xLocale:", Locale.class, Locale::toLanguageTag, Locale::forLanguageTag),
+			new ValueType<>("xDate:", Date.class, (date) -> date.toInstant().toString(),
+					(text) -> Date.from(Instant.parse(text))));
+
+	/** The classes in the key that is being encoded. */
+	private final Map<String, Class<?>> classes = new HashMap<>();
+
+	private int remainingSize = MAX_SIZE;
 
 	private CacheKeyCodec() {
 	}
 
-	/** Finds the field, and verifies that an equal key can be created from its value. */
-	static @Nullable Field findParamsField(Function<Object[], Object> keyFactory) {
-		Object sample = keyFactory.apply(new Object[] { "first", 2 });
-		Field field = ReflectionUtils.findField(sample.getClass(), null, Object[].class);
-		if (field == null || !field.trySetAccessible()
-				|| !(ReflectionUtils.getField(field, sample) instanceof Object[] params
-						&& sample.equals(keyFactory.apply(params)))) {
-			LoggerFactory.getLogger(CacheKeyCodec.class)
-				.warn("The composite cache keys (SimpleKey) of this Spring version cannot be read, so evicting one clears the "
-						+ "whole cache on the other instances. Upgrade the membership library.");
-			return null;
+	/** Encodes a key, or returns {@link #UNSUPPORTED}. */
+	static Object encode(Object key) {
+		try {
+			CacheKeyCodec codec = new CacheKeyCodec();
+			Object encoded = codec.encode(key, 1);
+			// A record's constructor or a collection's equals may break their contract
+			return (encoded instanceof String
+					|| isSame(key, decode(encoded, (name) -> Objects.requireNonNull(codec.classes.get(name)))))
+							? encoded : UNSUPPORTED;
 		}
-		return field;
+		catch (RuntimeException ex) {
+			return UNSUPPORTED;
+		}
 	}
 
-	/** Encodes a key, or returns {@code null} if its type is not supported. */
-	static @Nullable Object encode(Object key) {
-		if (key.getClass() == SimpleKey.class && SIMPLE_KEY_PARAMS != null) {
-			return encodeAll((Object[]) ReflectionUtils.getField(SIMPLE_KEY_PARAMS, key));
-		}
-		Character letter = TYPE_LETTERS.get(key.getClass());
-		return (letter != null) ? letter + key.toString() : null;
+	private static boolean isSame(Object key, Object decoded) {
+		return key.hashCode() == decoded.hashCode() && key.equals(decoded) && decoded.equals(key);
 	}
 
-	private static @Nullable List<Object> encodeAll(@Nullable Object @Nullable [] params) {
-		List<Object> values = new ArrayList<>();
-		if (params != null) {
-			for (Object element : params) {
-				Object value = (element != null) ? encode(element) : null;
-				if (value == null) {
-					return null;
-				}
-				values.add(value);
+	private Object encode(@Nullable Object value, int depth) {
+		CompositeKey composite = CompositeKey.of(value);
+		if (composite == null) {
+			String text = format(value);
+			reserve(text.length(), depth);
+			Assert.isTrue(text.codePoints().noneMatch((point) -> Character.getType(point) == Character.SURROGATE),
+					"The key is not valid Unicode");
+			return text;
+		}
+		reserve(0, depth);
+		List<Object> encoded = new ArrayList<>();
+		String header = composite.headerOf(Objects.requireNonNull(value));
+		if (composite == CompositeKey.RECORD) {
+			nameOf(value.getClass());
+		}
+		if (header != null) {
+			reserve(header.length(), depth);
+			encoded.add(header);
+		}
+		for (Object part : composite.partsOf(value)) {
+			encoded.add(encode(part, depth + 1));
+		}
+		return encoded;
+	}
+
+	private String format(@Nullable Object value) {
+		if (value == null) {
+			return NULL;
+		}
+		if (value instanceof String text) {
+			return "s" + text;
+		}
+		if (value instanceof Enum<?> constant) {
+			return "e" + nameOf(constant.getDeclaringClass()) + "#" + constant.name();
+		}
+		if (value instanceof Class<?> type) {
+			return "c" + nameOf(type);
+		}
+		for (ValueType<?> type : VALUE_TYPES) {
+			if (type.type().isInstance(value)) {
+				return type.format(value);
 			}
 		}
-		return values;
+		throw new IllegalArgumentException("The key has an unsupported type");
+	}
+
+	private String nameOf(Class<?> type) {
+		this.classes.put(type.getName(), type);
+		return type.getName();
+	}
+
+	private void reserve(int length, int depth) {
+		this.remainingSize -= SIZE_OF_A_PART + length;
+		Assert.isTrue(this.remainingSize >= 0 && depth <= MAX_DEPTH, "The key is too large");
+	}
+
+	/** Returns roughly the number of characters in an encoded key. */
+	static int sizeOf(@Nullable Object encoded) {
+		if (encoded instanceof List<?> parts) {
+			return SIZE_OF_A_PART + parts.stream().mapToInt(CacheKeyCodec::sizeOf).sum();
+		}
+		return SIZE_OF_A_PART + ((encoded instanceof String text) ? text.length() : 0);
 	}
 
 	/**
 	 * Decodes a key.
-	 * @throws RuntimeException if the value is malformed or has an unknown type letter
+	 * @param classes finds a class by its name, or throws
+	 * @throws RuntimeException if the value is malformed or has an unknown type
 	 */
-	static Object decode(@Nullable Object value) {
-		if (value instanceof List<?> encodedParams) {
-			return new SimpleKey(encodedParams.stream().map(CacheKeyCodec::decode).toArray());
+	static Object decode(Object encoded, Function<String, Class<?>> classes) {
+		return Objects.requireNonNull(new CacheKeyCodec().decode(encoded, classes, 1));
+	}
+
+	private @Nullable Object decode(@Nullable Object encoded, Function<String, Class<?>> classes, int depth) {
+		if (!(encoded instanceof List<?> list)) {
+			String text = Objects.requireNonNull((String) encoded);
+			reserve(text.length(), depth);
+			return parse(text, classes);
 		}
-		String text = String.valueOf(value);
-		Function<String, Object> parser = PARSERS.get(text.charAt(0));
-		if (parser == null) {
-			throw new IllegalArgumentException(
-					"Cannot decode the key of a cache eviction from another instance. This version of the "
-							+ "membership library does not support the key's type. Key: " + text);
+		reserve(0, depth);
+		String header = (!list.isEmpty() && list.get(0) instanceof String first
+				&& Character.isUpperCase(first.charAt(0))) ? first : null;
+		List<@Nullable Object> parts = new ArrayList<>();
+		list.stream().skip((header != null) ? 1 : 0).forEach((part) -> parts.add(decode(part, classes, depth + 1)));
+		return CompositeKey.create(header, parts, classes);
+	}
+
+	private static @Nullable Object parse(String text, Function<String, Class<?>> classes) {
+		return switch (text.charAt(0)) {
+			case 'n' -> null;
+			case 's' -> text.substring(1);
+			case 'c' -> classes.apply(text.substring(1));
+			case 'e' ->
+				constantOf(classes.apply(text.substring(1, text.indexOf('#'))), text.substring(text.indexOf('#') + 1));
+			default -> VALUE_TYPES.stream()
+				.filter((type) -> text.startsWith(type.prefix()))
+				.findFirst()
+				.orElseThrow()
+				.parse(text);
+		};
+	}
+
+	@SuppressWarnings({ "unchecked", "rawtypes" }) // Enum.valueOf checks the class
+	private static Object constantOf(Class<?> type, String name) {
+		return Enum.valueOf((Class) type, name);
+	}
+
+	private record ValueType<T>(String prefix, Class<T> type, Function<T, String> formatter,
+			Function<String, T> parser) {
+
+		static <T> ValueType<T> of(String prefix, Class<T> type, Function<String, T> parser) {
+			return new ValueType<>(prefix, type, String::valueOf, parser);
 		}
-		return parser.apply(text.substring(1));
+
+		static <T> ValueType<T> named(Class<T> type, Function<String, T> parser) {
+			return of("x" + type.getSimpleName() + ":", type, parser);
+		}
+
+		/**
+		 * Fails for a value that its text does not restore, such as one of a subclass.
+		 */
+		String format(Object value) {
+			String text = this.prefix + this.formatter.apply(this.type.cast(value));
+			Object restored = parse(text);
+			Assert.isTrue(restored.getClass() == value.getClass() && restored.equals(value),
+					"The key has no exact text");
+			return text;
+		}
+
+		Object parse(String text) {
+			Assert.isTrue(text.length() <= MAX_VALUE_LENGTH, "The key is too large");
+			return Objects.requireNonNull(this.parser.apply(text.substring(this.prefix.length())));
+		}
+
 	}
 
 }

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
@@ -16,30 +17,27 @@ import org.jspecify.annotations.Nullable;
  * cached. A load notes the cache's version when it begins, and each eviction raises that
  * version. This prevents stale sets like the leases in "Scaling Memcache at Facebook"
  * (§3.2.1), without any work for a cache hit. Thread-safe.
- * <p>
- * An eviction is recorded before the entry is removed, and a load is checked again after
- * its value is stored. In a race, at least one of the two therefore removes the value.
  */
 final class CacheLoadTracker {
 
-	/** The number of evictions and of cache misses to remember. */
-	static final int CAPACITY = 4096;
+	/** The number of keys whose cache misses are remembered. */
+	private static final int MAX_MISSED_KEYS = 4096;
 
 	private static final int MAX_MISSES_PER_KEY = 64;
 
-	private final Evictions all = new Evictions();
+	private final RecentEvictions evictions;
 
-	private final Evictions remote = new Evictions();
+	private final RecentEvictions.Scope scope = new RecentEvictions.Scope();
+
+	private final AtomicInteger suspensions = new AtomicInteger();
 
 	/**
 	 * The unanswered cache misses of the application's own code, by the key's hash code.
 	 */
-	private final Map<Integer, List<Miss>> misses = new BoundedMap<>(CAPACITY);
+	private final Map<Integer, List<Miss>> misses = new BoundedMap<>(MAX_MISSED_KEYS);
 
 	/** The loads that the cache runs itself, and that further readers would wait for. */
 	private final Map<Object, Load> running = new ConcurrentHashMap<>();
-
-	private final AtomicLong version = new AtomicLong();
 
 	private volatile boolean isUsed;
 
@@ -47,16 +45,20 @@ final class CacheLoadTracker {
 
 	private boolean hasWarmUp;
 
+	CacheLoadTracker(RecentEvictions evictions) {
+		this.evictions = evictions;
+	}
+
 	/** Returns the version for a lookup that begins now. */
 	long beginLookup() {
 		if (!this.isUsed) {
 			this.isUsed = true;
 		}
-		return this.version.get();
+		return this.scope.version();
 	}
 
 	long version() {
-		return this.version.get();
+		return this.scope.version();
 	}
 
 	boolean isUsed() {
@@ -67,44 +69,69 @@ final class CacheLoadTracker {
 	 * Records an eviction, or the replacement of a value.
 	 * @param key the key, or {@code null} for the whole cache
 	 */
-	synchronized void onEviction(@Nullable Object key, boolean isRemote) {
-		Eviction next = new Eviction(this.version.incrementAndGet(), currentThread());
-		this.all.add(key, next);
-		if (isRemote) {
-			this.remote.add(key, next);
-		}
+	void onEviction(@Nullable Object key, boolean isRemote) {
+		this.evictions.add(this.scope, key, isRemote, currentThread());
+	}
+
+	/** Rejects all loads that begin before {@link #resume}. */
+	void suspend() {
+		this.suspensions.incrementAndGet();
+	}
+
+	boolean isSuspended() {
+		return this.suspensions.get() > 0;
+	}
+
+	void resume() {
+		onEviction(null, true);
+		this.suspensions.decrementAndGet();
 	}
 
 	boolean isOvertaken(Object key, Load load) {
-		if (load.version() == this.version.get()) {
+		if (isSuspended()) {
+			return true;
+		}
+		if (load.version() == version()) {
 			return false;
 		}
-		synchronized (this) {
-			return (load.isWrite() ? this.remote : this.all).latest(key).version() > load.version();
-		}
+		RecentEvictions.Mark latest = this.evictions.latest(this.scope, key);
+		return (load.isWrite() ? latest.remoteVersion() : latest.version()) > load.version();
 	}
 
-	synchronized long latestEviction(Object key) {
-		return this.all.latest(key).version();
+	long latestEviction(Object key) {
+		return this.evictions.latest(this.scope, key).version();
 	}
 
-	synchronized boolean isOvertakenByAnotherThread(Object key, Load load) {
-		Eviction latest = this.all.latest(key);
+	boolean isOvertakenByAnotherThread(Object key, Load load) {
+		RecentEvictions.Mark latest = this.evictions.latest(this.scope, key);
 		return latest.version() > load.version() && latest.thread() != currentThread();
 	}
 
 	/**
 	 * Records a cache miss of the application's own code.
+	 * @param manager the cache's manager. If managers wrap each other, each has its own
+	 * miss.
 	 * @param handle the object through which the application uses the cache
 	 */
-	synchronized void onMiss(Object key, Object handle) {
-		Miss miss = new Miss(currentThread(), System.identityHashCode(handle), this.version.get());
+	synchronized Miss onMiss(Object key, Object manager, Object handle) {
+		Miss miss = new Miss(manager, handle, version());
 		List<Miss> open = this.misses.getOrDefault(Objects.hashCode(key), new ArrayList<>());
 		if (open.size() == MAX_MISSES_PER_KEY) {
 			open.remove(1);
 		}
 		open.add(miss);
 		this.misses.put(Objects.hashCode(key), open);
+		return miss;
+	}
+
+	/**
+	 * Returns whether this thread has missed a key within its current writing
+	 * transaction.
+	 */
+	synchronized boolean hasMissInTransaction(Object key, Object manager) {
+		return this.misses.getOrDefault(Objects.hashCode(key), List.of())
+			.stream()
+			.anyMatch((miss) -> miss.isOwn(manager) && key.equals(miss.keyInTransaction));
 	}
 
 	/**
@@ -112,21 +139,19 @@ final class CacheLoadTracker {
 	 * it. That is this thread's latest miss. A value that another thread has loaded may
 	 * belong to any open miss of its handle, so the oldest counts until all are answered.
 	 */
-	synchronized @Nullable Load takeMiss(Object key, Object handle) {
+	synchronized @Nullable Load takeMiss(Object key, Object manager, Object handle) {
 		List<Miss> open = this.misses.getOrDefault(Objects.hashCode(key), List.of());
-		OptionalLong own = open.stream().filter(Miss::isOwn).mapToLong(Miss::version).max();
+		OptionalLong own = open.stream().filter((miss) -> miss.isOwn(manager)).mapToLong((miss) -> miss.version).max();
 		if (own.isPresent()) {
-			forgetOwnMisses(key);
+			forgetMisses(key, (miss) -> miss.isOwn(manager));
 			return Load.read(own.getAsLong());
 		}
-		List<Miss> candidates = open.stream()
-			.filter((miss) -> miss.handle() == System.identityHashCode(handle))
-			.toList();
+		List<Miss> candidates = open.stream().filter((miss) -> miss.handle == System.identityHashCode(handle)).toList();
 		if (candidates.isEmpty()) {
 			return null;
 		}
 		open.remove(candidates.get(candidates.size() - 1));
-		return Load.read(candidates.get(0).version());
+		return Load.read(candidates.get(0).version);
 	}
 
 	/**
@@ -139,9 +164,13 @@ final class CacheLoadTracker {
 			this.misses.values().forEach((open) -> open.removeIf(Miss::isOwn));
 		}
 		else {
-			this.misses.computeIfPresent(key.hashCode(),
-					(hash, open) -> (open.removeIf(Miss::isOwn) && open.isEmpty()) ? null : open);
+			forgetMisses(key, Miss::isOwn);
 		}
+	}
+
+	private void forgetMisses(Object key, Predicate<Miss> condition) {
+		this.misses.computeIfPresent(key.hashCode(),
+				(hash, open) -> (open.removeIf(condition) && open.isEmpty()) ? null : open);
 	}
 
 	private static int currentThread() {
@@ -156,7 +185,7 @@ final class CacheLoadTracker {
 
 	/** Rejects further warm-up values, and returns whether there have been any. */
 	synchronized boolean invalidateWarmUp() {
-		this.remote.allKeys = new Eviction(Math.max(this.remote.allKeys.version(), 0), 0);
+		this.evictions.addBeforeStart(this.scope);
 		return this.hasWarmUp;
 	}
 
@@ -174,7 +203,10 @@ final class CacheLoadTracker {
 		this.running.remove(key, load);
 	}
 
-	boolean hasOvertakenLoader(Object key) {
+	boolean requiresUncachedLoad(Object key) {
+		if (isSuspended()) {
+			return true;
+		}
 		Load load = this.running.isEmpty() ? null : this.running.get(key);
 		return load != null && isOvertaken(key, load);
 	}
@@ -197,39 +229,39 @@ final class CacheLoadTracker {
 
 	}
 
-	/** Holds hash codes, so that it keeps no object of the application in memory. */
-	private record Miss(int thread, int handle, long version) {
+	/**
+	 * A cache miss. It holds hash codes, so that it keeps no object of the application in
+	 * memory.
+	 */
+	static final class Miss {
 
-		boolean isOwn() {
+		private final int thread = currentThread();
+
+		private final int manager;
+
+		private final int handle;
+
+		private final long version;
+
+		private volatile @Nullable Object keyInTransaction;
+
+		private Miss(Object manager, Object handle, long version) {
+			this.manager = System.identityHashCode(manager);
+			this.handle = System.identityHashCode(handle);
+			this.version = version;
+		}
+
+		/** Sets the key for as long as the writing transaction of this miss lasts. */
+		void setKeyInTransaction(@Nullable Object key) {
+			this.keyInTransaction = key;
+		}
+
+		private boolean isOwn() {
 			return this.thread == currentThread();
 		}
 
-	}
-
-	private record Eviction(long version, int thread) {
-	}
-
-	/** The latest eviction of each key. A forgotten one counts for all keys. */
-	private static final class Evictions {
-
-		private final Map<Integer, Eviction> byKeyHash = new BoundedMap<>(CAPACITY);
-
-		private Eviction allKeys = new Eviction(Long.MIN_VALUE, 0);
-
-		void add(@Nullable Object key, Eviction eviction) {
-			if (key == null) {
-				this.allKeys = eviction;
-				this.byKeyHash.clear();
-				return;
-			}
-			if (this.byKeyHash.size() == CAPACITY) {
-				this.allKeys = this.byKeyHash.values().iterator().next();
-			}
-			this.byKeyHash.put(key.hashCode(), eviction);
-		}
-
-		Eviction latest(Object key) {
-			return this.byKeyHash.getOrDefault(Objects.hashCode(key), this.allKeys);
+		private boolean isOwn(Object cacheManager) {
+			return isOwn() && this.manager == System.identityHashCode(cacheManager);
 		}
 
 	}

@@ -1,18 +1,17 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyTracker;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +38,6 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 
 	private final CacheEvictionCoordinator coordinator;
 
-	private final Set<String> cacheNames = new CopyOnWriteArraySet<>();
-
 	/**
 	 * The cache managers that cache annotations use and that have not been checked yet.
 	 * The check logs a warning if a manager is not a bean. Evictions from other instances
@@ -52,7 +49,9 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 
 	private volatile boolean isStarted;
 
-	private volatile Runnable additionListener = () -> {
+	private volatile ListedCacheNames listed = new ListedCacheNames(List.of());
+
+	private volatile Consumer<Set<String>> additionListener = (added) -> {
 	};
 
 	ClusteredCacheRegistry(AbstractApplicationContext context, CacheEvictionCoordinator coordinator) {
@@ -62,21 +61,33 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	}
 
 	private void collectCacheNames() {
-		beans(BroadcastingCacheManagerPostProcessor.class, false)
-			.forEach((processor) -> this.cacheNames.addAll(processor.cacheNames()));
+		this.listed = beans(BroadcastingCacheManagerPostProcessor.class, false).stream()
+			.map(BroadcastingCacheManagerPostProcessor::cacheNames)
+			.reduce(this.listed, ListedCacheNames::with);
 	}
 
+	/**
+	 * Returns whether this instance applies the evictions from a cache. A name that only
+	 * matches a pattern needs a cache, unless a warm-up may still create one.
+	 */
 	boolean contains(String name) {
-		return this.cacheNames.contains(name);
+		return this.coordinator.knownCaches().containsKey(name) || this.listed.names().contains(name)
+				|| (this.listed.matches(name) && (this.coordinator.isWarmingUp() || !find(name).isEmpty()))
+				|| !this.coordinator.ignore(name);
 	}
 
-	/** Sets the listener that runs when a child context has added caches. */
-	void onCachesAdded(Runnable listener) {
+	/** Sets the listener for the caches that a child context has added. */
+	void onCachesAdded(Consumer<Set<String>> listener) {
 		this.additionListener = listener;
 	}
 
+	/** Returns the names of the clustered caches that are listed or exist. */
 	Set<String> names() {
-		return this.cacheNames;
+		Set<String> names = new TreeSet<>(this.listed.names());
+		names.addAll(this.coordinator.knownCaches().keySet());
+		managers().forEach((manager) -> runIgnoringFailure(
+				() -> manager.getCacheNames().stream().filter(this.listed::matches).forEach(names::add)));
+		return names;
 	}
 
 	CacheLoadTracker loads(String name) {
@@ -86,8 +97,8 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	/** Returns whether the application has neither read nor filled a cache. */
 	boolean isUnused(String name) {
 		try {
-			return !loads(name).isUsed() && managers().stream()
-				.flatMap((manager) -> find(manager, name).stream())
+			return !loads(name).isUsed() && find(name).stream()
+				.flatMap((managed) -> managed.caches().stream())
 				.noneMatch(CacheInspector::hasEntries);
 		}
 		catch (RuntimeException ex) {
@@ -97,27 +108,44 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	}
 
 	/**
-	 * Applies another instance's eviction to the caches of all managers.
-	 * @param keys the keys, or an empty list for the whole cache
+	 * Returns the caches that have a name, by their manager. A failing manager is
+	 * reported.
 	 */
-	void evictLocally(String name, List<Object> keys) {
-		List<@Nullable Object> targets = keys.isEmpty() ? Collections.singletonList(null) : new ArrayList<>(keys);
-		targets.forEach((key) -> loads(name).onEviction(key, true));
+	List<ManagedCaches> find(String name) {
+		ClusteredCache known = this.coordinator.knownCaches().get(name);
+		List<ManagedCaches> found = new ArrayList<>();
 		for (CacheManager manager : managers()) {
+			Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(manager), manager);
+			List<Cache> caches = (known != null) ? known.handedOut().of(target) : new ArrayList<>();
 			try {
-				find(manager, name).ifPresent((cache) -> targets.forEach(cache::evictLocally));
+				// A manager that renames its caches would rename this name again
+				if ((caches.isEmpty() || known == null || !known.handedOut().isRenamed()) && this.listed.matches(name)
+						&& manager.getCacheNames().contains(name)) {
+					target = addCurrentCache(manager, name, caches, target);
+				}
 			}
 			catch (Throwable ex) {
-				Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(manager), manager);
 				this.coordinator.evictor()
 					.reportFailure(new NonBlockingCacheEvictor.EvictionTarget(target, name, null), ex);
 			}
+			if (!caches.isEmpty()) {
+				found.add(new ManagedCaches(target, caches));
+			}
 		}
+		return found;
 	}
 
-	private Optional<EvictionBroadcastingCache> find(CacheManager manager, String name) {
-		return Optional.ofNullable(manager.getCacheNames().contains(name) ? manager.getCache(name) : null)
-			.map((cache) -> EvictionBroadcastingCache.of(manager, cache, this.coordinator));
+	/**
+	 * Returns the manager that the cache's decorators name, which may be behind a scoped
+	 * proxy.
+	 */
+	private static Object addCurrentCache(CacheManager manager, String name, List<Cache> caches, Object target) {
+		Cache current = manager.getCache(name);
+		Cache plain = (current instanceof EvictionBroadcastingCache decorated) ? decorated.target() : current;
+		if (plain != null && !caches.contains(plain)) {
+			caches.add(plain);
+		}
+		return (current instanceof EvictionBroadcastingCache decorated) ? decorated.manager() : target;
 	}
 
 	private List<CacheManager> managers() {
@@ -164,11 +192,11 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	public void onApplicationEvent(ContextRefreshedEvent event) {
 		if (this.isStarted || event.getApplicationContext() == this.context) {
 			this.isStarted = true;
-			int known = this.cacheNames.size();
+			ListedCacheNames previous = this.listed;
 			collectCacheNames();
-			if (this.cacheNames.size() > known) {
-				this.additionListener.run();
-			}
+			this.additionListener.accept(names().stream()
+				.filter((name) -> this.listed.matches(name) && !previous.matches(name))
+				.collect(Collectors.toSet()));
 			runIgnoringFailure(this::check);
 		}
 	}
@@ -185,13 +213,14 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private void check() {
 		for (CacheManager manager = this.uncheckedManagers.poll(); manager != null; manager = this.uncheckedManagers
 			.poll()) {
-			this.cacheNames.stream()
+			this.listed.names()
+				.stream()
 				.map(manager::getCache)
 				.filter(Objects::nonNull)
 				.forEach(this::checkReceivesEvictions);
 		}
 		List<CacheManager> managers = managers();
-		this.cacheNames.forEach((name) -> checkExists(name, managers));
+		this.listed.names().forEach((name) -> checkExists(name, managers));
 		managers.forEach(this::checkProxied);
 	}
 
@@ -220,7 +249,7 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 		String type = ClassUtils.getUserClass(manager).getName();
 		if (!BroadcastingCacheManagerPostProcessor.isProxied(manager)
 				&& (manager.getCacheNames().isEmpty()
-						|| !Collections.disjoint(manager.getCacheNames(), this.cacheNames))
+						|| manager.getCacheNames().stream().anyMatch(this.listed::matches))
 				&& this.completedChecks.add("announces " + type)) {
 			logger.warn("Evictions from the cache manager {} may not reach other instances, because "
 					+ "'membership.cache.evict' could not be applied to it. Either the cache manager is outside "
@@ -248,6 +277,13 @@ final class ClusteredCacheRegistry implements ApplicationListener<ContextRefresh
 	private static boolean manages(CacheManager manager, Cache cache) {
 		Cache managed = manager.getCacheNames().contains(cache.getName()) ? manager.getCache(cache.getName()) : null;
 		return managed != null && managed.getNativeCache() == cache.getNativeCache();
+	}
+
+	/**
+	 * The caches that one manager has for a name. There are several if it has one for
+	 * each tenant.
+	 */
+	record ManagedCaches(Object manager, List<Cache> caches) {
 	}
 
 }

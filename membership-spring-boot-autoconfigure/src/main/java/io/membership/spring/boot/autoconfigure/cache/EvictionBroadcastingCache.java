@@ -1,7 +1,5 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -14,6 +12,8 @@ import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
@@ -30,17 +30,10 @@ import org.springframework.cache.interceptor.CacheableOperation;
  * <li>A put from {@code @Cacheable} is never broadcast.</li>
  * <li>A direct call is broadcast if it overwrites a different cached value.</li>
  * <li>A direct call in a read-write transaction is also broadcast, unless a cache miss on
- * the key preceded the call.</li>
+ * the key preceded the call in that transaction.</li>
  * </ul>
  */
 final class EvictionBroadcastingCache implements Cache {
-
-	/**
-	 * The maximum size of {@link #missedKeys}, the set of keys whose lookup was a cache
-	 * miss. A key normally leaves the set when its value is stored. The limit is needed
-	 * because an application may look up many keys without ever storing them.
-	 */
-	private static final int MAX_REMEMBERED_MISSES = 1000;
 
 	private final Object manager;
 
@@ -50,8 +43,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	private final @Nullable CacheOperation operation;
 
-	/** Created on demand, because each annotated call creates decorators. */
-	private @Nullable Set<Object> missedKeys;
+	private final ClusteredCache shared;
 
 	private final CacheLoadTracker loads;
 
@@ -65,25 +57,34 @@ final class EvictionBroadcastingCache implements Cache {
 
 	private volatile boolean hasRolledBack;
 
-	private EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator,
-			CacheLoadTracker loads, @Nullable CacheOperation operation) {
+	EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator, ClusteredCache shared,
+			@Nullable CacheOperation operation) {
 		this.manager = manager;
 		this.target = target;
 		this.coordinator = coordinator;
 		this.operation = operation;
-		this.loads = loads;
-		this.operationVersion = loads.version();
+		this.shared = shared;
+		this.loads = shared.loads();
+		this.operationVersion = this.loads.version();
 	}
 
 	/** Decorates a manager's cache, unless it is already decorated. */
 	static EvictionBroadcastingCache of(Object manager, Cache cache, CacheEvictionCoordinator coordinator) {
 		return (cache instanceof EvictionBroadcastingCache decorated) ? decorated
-				: new EvictionBroadcastingCache(manager, cache, coordinator, coordinator.loads(cache.getName()), null);
+				: new EvictionBroadcastingCache(manager, cache, coordinator, coordinator.cache(cache.getName()), null);
 	}
 
 	/** Returns a copy of this decorator for use by one annotated cache operation. */
 	EvictionBroadcastingCache forOperation(CacheOperation cacheOperation) {
-		return new EvictionBroadcastingCache(this.manager, this.target, this.coordinator, this.loads, cacheOperation);
+		return new EvictionBroadcastingCache(this.manager, this.target, this.coordinator, this.shared, cacheOperation);
+	}
+
+	boolean hasOperation() {
+		return this.operation != null;
+	}
+
+	Object manager() {
+		return this.manager;
 	}
 
 	Cache target() {
@@ -95,8 +96,13 @@ final class EvictionBroadcastingCache implements Cache {
 	 * null}. The eviction is not broadcast. If a slow cache loader blocks the eviction,
 	 * this method returns early and the eviction continues in the background.
 	 */
-	void evictLocally(@Nullable Object key) {
+	private void evictLocally(@Nullable Object key) {
 		this.coordinator.evictLocally(this.target, evictionTarget(key));
+	}
+
+	private long beginLookup(Object key) {
+		this.shared.keyTypes().onUse(key);
+		return this.loads.beginLookup();
 	}
 
 	private EvictionTarget evictionTarget(@Nullable Object key) {
@@ -110,6 +116,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public Object getNativeCache() {
+		this.shared.isShared().set(true);
 		return this.target.getNativeCache();
 	}
 
@@ -125,7 +132,7 @@ final class EvictionBroadcastingCache implements Cache {
 		if (value == null) {
 			recordMiss(key);
 		}
-		else if (version != this.loads.version()) {
+		else if (this.loads.isSuspended() || version != this.loads.version()) {
 			// The cache may have a loader of its own
 			evictIfOvertaken(key, Load.write(version));
 		}
@@ -137,21 +144,11 @@ final class EvictionBroadcastingCache implements Cache {
 			this.operationVersion = this.loads.beginLookup();
 			return;
 		}
-		this.loads.onMiss(key, this);
+		CacheLoadTracker.Miss miss = this.loads.onMiss(key, this.manager, this);
 		if (this.coordinator.isCallerWriting()) {
-			rememberMiss(key);
+			miss.setKeyInTransaction(key);
+			CurrentTransaction.afterCompletion(() -> miss.setKeyInTransaction(null));
 		}
-	}
-
-	private synchronized void rememberMiss(Object key) {
-		if (this.missedKeys == null || this.missedKeys.size() >= MAX_REMEMBERED_MISSES) {
-			this.missedKeys = new HashSet<>();
-		}
-		this.missedKeys.add(key);
-	}
-
-	private synchronized boolean forgetMiss(Object key) {
-		return this.missedKeys != null && this.missedKeys.remove(key);
 	}
 
 	private void evictIfOvertaken(Object key, Load load) {
@@ -162,19 +159,20 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public @Nullable ValueWrapper get(Object key) {
-		long version = this.loads.beginLookup();
+		long version = beginLookup(key);
 		return endLookup(key, version, markReadAndCheckBypass(key) ? null : this.target.get(key));
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
-		long version = this.loads.beginLookup();
+		long version = beginLookup(key);
 		return endLookup(key, version, markReadAndCheckBypass(key) ? null : this.target.get(key, type));
 	}
 
 	@Override
 	public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-		if (markReadAndCheckBypass(key) || this.loads.hasOvertakenLoader(key)) {
+		this.shared.keyTypes().onUse(key);
+		if (markReadAndCheckBypass(key) || this.loads.requiresUncachedLoad(key)) {
 			return this.coordinator.uncachedLoads()
 				.load(evictionTarget(key), this.loads.latestEviction(key), valueLoader);
 		}
@@ -189,13 +187,14 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		long version = this.loads.beginLookup();
+		long version = beginLookup(key);
 		return endLookup(key, version, markReadAndCheckBypass(key) ? null : this.target.retrieve(key));
 	}
 
 	@Override
 	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-		if (markReadAndCheckBypass(key) || this.loads.hasOvertakenLoader(key)) {
+		this.shared.keyTypes().onUse(key);
+		if (markReadAndCheckBypass(key) || this.loads.requiresUncachedLoad(key)) {
 			return valueLoader.get();
 		}
 		RunningLoader loader = new RunningLoader(key);
@@ -221,12 +220,14 @@ final class EvictionBroadcastingCache implements Cache {
 			// reads bypass the cache until the eviction finishes.
 			return;
 		}
+		boolean isUpdate = this.operation == null && this.coordinator.isCallerWriting()
+				&& !this.loads.hasMissInTransaction(key, this.manager);
 		Load load = loadOf(key);
 		if (this.coordinator.isBroadcastSuppressed()) {
 			this.target.put(key, value);
 			return;
 		}
-		if (isReplacement(key, value)) {
+		if (isUpdate || isReplacement(key, value)) {
 			replace(key, value, load);
 		}
 		else if (this.loads.isOvertaken(key, load)) {
@@ -239,11 +240,11 @@ final class EvictionBroadcastingCache implements Cache {
 
 	/** Returns the beginning of the work that has produced the value to be stored. */
 	private Load loadOf(Object key) {
-		long version = this.loads.beginLookup();
+		long version = beginLookup(key);
 		if (this.operation != null) {
 			return new Load(this.operationVersion, this.operation instanceof CachePutOperation);
 		}
-		Load afterMiss = this.loads.takeMiss(key, this);
+		Load afterMiss = this.loads.takeMiss(key, this.manager, this);
 		if (afterMiss != null) {
 			return afterMiss;
 		}
@@ -265,8 +266,8 @@ final class EvictionBroadcastingCache implements Cache {
 		}
 		finally {
 			CacheReplacement replacement = new CacheReplacement(this.target, key, value);
-			this.coordinator.onReplaced(this.target, evictionTarget(key), replacement);
-			rememberChange(key, replacement);
+			this.coordinator.onReplaced(this.target, evictionTarget(key), replacement,
+					prepareBroadcast(key, replacement));
 		}
 		if (this.hasRolledBack) {
 			// Spring also stores the result of a Flux that its subscriber has canceled
@@ -285,8 +286,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	private boolean isReplacement(Object key, @Nullable Object value) {
 		return (this.operation != null) ? this.operation instanceof CachePutOperation
-				: (this.coordinator.isCallerWriting() && !forgetMiss(key)) || isUninterceptedCachePut()
-						|| CacheInspector.holdsOtherValue(this.target, key, value);
+				: isUninterceptedCachePut() || CacheInspector.holdsOtherValue(this.target, key, value);
 	}
 
 	/**
@@ -352,14 +352,26 @@ final class EvictionBroadcastingCache implements Cache {
 			return eviction.getAsBoolean();
 		}
 		finally {
-			rememberChange(key, null);
-			this.coordinator.onEvicted(this.target, evictionTarget(key));
+			this.coordinator.onEvicted(this.target, evictionTarget(key), prepareBroadcast(key, null));
 		}
 	}
 
-	private void rememberChange(@Nullable Object key, @Nullable CacheReplacement replacement) {
+	private Runnable prepareBroadcast(@Nullable Object key, @Nullable CacheReplacement replacement) {
+		Runnable broadcast = this.coordinator.prepareBroadcast(evictionTarget(key));
 		if (this.operation != null) {
-			this.change = new Change(key, replacement);
+			this.change = new Change(key, replacement, broadcast);
+		}
+		return broadcast;
+	}
+
+	/**
+	 * Sends an eviction from before the method again, because another instance may have
+	 * loaded the old value before the method changed it.
+	 */
+	void afterInvocation() {
+		Change made = this.change;
+		if (made != null && this.operation instanceof CacheEvictOperation eviction && eviction.isBeforeInvocation()) {
+			made.broadcast().run();
 		}
 	}
 
@@ -371,11 +383,11 @@ final class EvictionBroadcastingCache implements Cache {
 		Change made = this.change;
 		if (made != null) {
 			this.coordinator.afterReactiveTransaction(this.target, evictionTarget(made.key()),
-					isCommitted ? made.replacement() : null);
+					isCommitted ? made.replacement() : null, made.broadcast());
 		}
 	}
 
-	private record Change(@Nullable Object key, @Nullable CacheReplacement replacement) {
+	private record Change(@Nullable Object key, @Nullable CacheReplacement replacement, Runnable broadcast) {
 	}
 
 	/**

@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -18,12 +18,10 @@ import java.util.stream.Stream;
  * A version vector of one cache: for each source, the latest batch of evictions that this
  * instance knows, and the batches that it has not applied. All times are milliseconds on
  * this host's monotonic clock. A batch's time is derived from a reported age without the
- * time in transit, so it can only be too late, which is the safe error. Thread-safe.
+ * time in transit, so it can only be too late, which is the safe error. Guarded by
+ * {@link EvictionHistories}.
  */
 final class EvictionHistory {
-
-	/** The number of sources to remember, which exceeds the size of any cluster. */
-	static final int MAX_SOURCES = 4096;
 
 	/**
 	 * How long a source stays in each summary after this instance has learned of its
@@ -44,27 +42,31 @@ final class EvictionHistory {
 
 	private final Map<Long, Source> sources = new LinkedHashMap<>();
 
-	/** The time of the latest batch whose source is no longer remembered. */
-	private long forgottenUntil = Long.MIN_VALUE;
-
-	private long ownSource;
-
 	EvictionHistory(String cache, long startMillis) {
 		this.startMillis = startMillis;
 		this.cache = cache;
 	}
 
+	String cache() {
+		return this.cache;
+	}
+
+	boolean contains(long source) {
+		return this.sources.containsKey(source);
+	}
+
+	/** Adds a source whose batches up to a number were applied before it expired. */
+	void add(long source, long settled) {
+		this.sources.computeIfAbsent(source, Source::new).settle(settled);
+	}
+
 	/**
 	 * Records that a batch exists, and returns whether it has just turned out missing.
 	 */
-	synchronized boolean learn(BatchReport batch, long now) {
+	boolean learn(BatchReport batch, long now) {
 		long time = now - batch.ageMillis();
-		boolean mayBeForgotten = time <= this.forgottenUntil && !this.sources.containsKey(batch.source());
 		Source source = update(batch, now);
-		if (mayBeForgotten) {
-			source.settle(batch.number());
-		}
-		if (batch.number() <= source.settled || source.appliedEarly.contains(batch.number())) {
+		if (source.isApplied(batch.number())) {
 			return false;
 		}
 		Gap known = source.missing.get(batch.number());
@@ -77,7 +79,7 @@ final class EvictionHistory {
 	 * Records that this instance applies the batch after the given one, and returns
 	 * whether the given one has just turned out missing.
 	 */
-	synchronized boolean applyAfter(BatchReport previous, long now) {
+	boolean applyAfter(BatchReport previous, long now) {
 		boolean isMissing = learn(previous, now);
 		Source source = update(previous.next(), now);
 		Gap closed = source.missing.remove(previous.number() + 1);
@@ -91,21 +93,29 @@ final class EvictionHistory {
 		return isMissing;
 	}
 
-	/** Records a batch of this instance, whose source is never forgotten. */
-	synchronized void applyOwnAfter(BatchReport previous, long now) {
-		this.ownSource = previous.source();
-		applyAfter(previous, now);
+	/** Records that this instance has applied a batch and all before it. */
+	void settle(BatchReport batch, long now) {
+		update(batch, now).settle(batch.number());
+	}
+
+	/**
+	 * Stops expecting a batch and all before it.
+	 * @return the time of the latest of them that was not applied
+	 */
+	OptionalLong skip(BatchReport batch, long now) {
+		learn(batch, now);
+		Source source = update(batch, now);
+		Map.Entry<Long, Gap> latest = source.missing.floorEntry(batch.number());
+		source.settle(batch.number());
+		return (latest != null) ? OptionalLong.of(latest.getValue().batchTime) : OptionalLong.empty();
+	}
+
+	boolean isApplied(long source, long number) {
+		Source known = this.sources.get(source);
+		return known != null && known.isApplied(number);
 	}
 
 	private Source update(BatchReport batch, long now) {
-		if (this.sources.size() >= MAX_SOURCES && !this.sources.containsKey(batch.source())) {
-			Source oldest = Collections.min(this.sources.values(),
-					Comparator.comparingLong((each) -> (each.id == this.ownSource) ? Long.MAX_VALUE : each.latestTime));
-			this.sources.remove(oldest.id);
-			// Other members derive a slightly later time for the same batch
-			this.forgottenUntil = Math.max(this.forgottenUntil,
-					Math.min(oldest.latestTime + RECENT_MILLIS, now - RECENT_MILLIS));
-		}
 		Source source = this.sources.computeIfAbsent(batch.source(), Source::new);
 		if (batch.number() > source.latest) {
 			source.latest = batch.number();
@@ -124,7 +134,7 @@ final class EvictionHistory {
 	 * Stops expecting the batches that were noticed as missing until the given time.
 	 * @return the time of the latest of them
 	 */
-	synchronized OptionalLong giveUpMissing(long noticedUntil) {
+	OptionalLong giveUpMissing(long noticedUntil) {
 		LongStream.Builder times = LongStream.builder();
 		for (Source source : this.sources.values()) {
 			for (Map.Entry<Long, Gap> gap : source.missing.descendingMap().entrySet()) {
@@ -138,16 +148,39 @@ final class EvictionHistory {
 		return times.build().max();
 	}
 
-	/** Returns the latest batch of a source, which has the number 0 if there is none. */
-	synchronized BatchReport latestOf(long id, long now) {
-		Source source = this.sources.get(id);
-		return (source != null) ? report(source, now) : new BatchReport(this.cache, id, 0, 0);
+	boolean isComplete() {
+		return this.sources.values().stream().allMatch((source) -> source.missing.isEmpty());
+	}
+
+	long latestTime() {
+		return this.sources.values().stream().mapToLong((source) -> source.latestTime).max().orElse(Long.MIN_VALUE);
+	}
+
+	/**
+	 * Removes the sources from which nothing is missing.
+	 * @param kept the number of latest sources that stay
+	 * @param learnedBefore the time since which a source must have had no batch
+	 * @param onRemoved receives each source with its last number
+	 */
+	void expire(int kept, long learnedBefore, BiConsumer<Long, Long> onRemoved) {
+		for (Source source : latestFirst().skip(kept).toList()) {
+			if (source.learnedAt < learnedBefore && source.missing.isEmpty()) {
+				this.sources.remove(source.id);
+				onRemoved.accept(source.id, source.settled);
+			}
+		}
+	}
+
+	private Stream<Source> latestFirst() {
+		return this.sources.values()
+			.stream()
+			.sorted(Comparator.comparingLong((Source source) -> source.latestTime).reversed());
 	}
 
 	/**
 	 * Records that an event told the cluster of a batch, no earlier than the given time.
 	 */
-	synchronized void markReported(BatchReport batch, long time) {
+	void markReported(BatchReport batch, long time) {
 		Source source = this.sources.get(batch.source());
 		if (source != null && source.latest == batch.number()) {
 			source.reportedAt = Math.max(source.reportedAt, time);
@@ -157,11 +190,8 @@ final class EvictionHistory {
 	/**
 	 * Returns the summary, without what some member has reported after the given time.
 	 */
-	synchronized List<BatchReport> summary(long unreportedSince, long now) {
-		Map<Boolean, List<Source>> byRecency = this.sources.values()
-			.stream()
-			.filter((source) -> source.latest > 0)
-			.sorted(Comparator.comparingLong((Source source) -> source.latestTime).reversed())
+	List<BatchReport> summary(long unreportedSince, long now) {
+		Map<Boolean, List<Source>> byRecency = latestFirst().filter((source) -> source.latest > 0)
 			.collect(Collectors.partitioningBy((source) -> now - source.learnedAt < RECENT_MILLIS));
 		return Stream
 			.concat(byRecency.getOrDefault(true, List.of()).stream(),
@@ -175,7 +205,7 @@ final class EvictionHistory {
 		return new BatchReport(this.cache, source.id, source.latest, Math.max(0, now - source.latestTime));
 	}
 
-	synchronized int size() {
+	int size() {
 		return this.sources.size();
 	}
 
@@ -206,8 +236,15 @@ final class EvictionHistory {
 			this.id = id;
 		}
 
+		boolean isApplied(long number) {
+			return number <= this.settled || this.appliedEarly.contains(number);
+		}
+
 		void settle(long number) {
-			this.settled = number;
+			this.settled = Math.max(this.settled, number);
+			if (this.appliedEarly.isEmpty() && this.missing.isEmpty()) {
+				return;
+			}
 			while (this.appliedEarly.contains(this.settled + 1)) {
 				this.settled++;
 			}

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the latest batches that this instance knows, whenever a member may have
- * missed some. Events reach every member that stays connected, so that is the case only
- * after a member has joined, has returned, or has dropped events itself. A stable cluster
- * sends nothing.
+ * missed some. Evictions reach every member that stays connected, so that is the case
+ * only after a member has joined, has returned, has dropped events itself, or has failed
+ * while it was sending. A stable cluster sends nothing.
  * <p>
  * Each instance waits for a random time, and omits what another has reported meanwhile,
  * as in Trickle (RFC 6206). Thread-safe.
@@ -79,15 +79,15 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 
 	@Override
 	public void onEvent(MembershipEvent event) {
-		boolean mayHaveBeenAway = !(event instanceof MemberPayloadChangedEvent) || event.evidence().restarted();
-		if (mayHaveBeenAway && event.member().status() == MemberStatus.ALIVE) {
+		boolean mayHaveFailed = !(event instanceof MemberPayloadChangedEvent) || event.evidence().restarted();
+		if (mayHaveFailed && event.member().status() != MemberStatus.LEFT) {
 			publishSoon();
 		}
 	}
 
 	void publishSoon() {
 		if (!this.histories.isEmpty()) {
-			this.neededAt.accumulateAndGet(this.timer.now().millis(), Math::max);
+			this.neededAt.accumulateAndGet(this.timer.millis(), Math::max);
 			schedule();
 		}
 	}
@@ -123,7 +123,7 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 		boolean isDone = false;
 		try {
 			if (isRequest) {
-				this.node.publish(CacheEvictionPublisher.EVENT, Map.of(REQUEST, 1));
+				this.node.publish(EvictionEvent.NAME, Map.of(REQUEST, 1));
 				isRequest = false;
 			}
 			isDone = needed == Long.MIN_VALUE || publishSummary(needed);
@@ -140,16 +140,16 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 
 	/** Returns whether the limit has allowed the whole summary. */
 	private boolean publishSummary(long needed) {
-		long now = this.timer.now().millis();
+		long now = this.timer.millis();
 		List<BatchReport> rest = this.histories.summary(needed, now);
 		while (!rest.isEmpty() && !CLUSTER_LIMIT.isExhausted(this.rateState.get(), this.timer.platform().nanoTime())) {
 			List<BatchReport> reports = rest.subList(0, Math.min(rest.size(), MAX_REPORTS_PER_EVENT));
 			while (reports.size() > 1 && !fits(BatchReport.summaryOf(reports))) {
 				reports = reports.subList(0, reports.size() * 3 / 4);
 			}
-			this.node.publish(CacheEvictionPublisher.EVENT, BatchReport.summaryOf(reports));
+			this.node.publish(EvictionEvent.NAME, BatchReport.summaryOf(reports));
 			countSummary();
-			reports.forEach((report) -> this.histories.of(report.cache()).markReported(report, now));
+			reports.forEach((report) -> this.histories.markReported(report, now));
 			rest = rest.subList(reports.size(), rest.size());
 		}
 		return rest.isEmpty();
@@ -157,7 +157,7 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 
 	private boolean fits(Object value) {
 		try {
-			this.node.checkPublishable(CacheEvictionPublisher.EVENT, value);
+			this.node.checkPublishable(EvictionEvent.NAME, value);
 			return true;
 		}
 		catch (InvalidPayloadException ex) {

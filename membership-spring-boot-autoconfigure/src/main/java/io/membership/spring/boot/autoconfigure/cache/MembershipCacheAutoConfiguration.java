@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.membership.Membership;
+import io.membership.MembershipListener;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
@@ -69,9 +70,10 @@ public final class MembershipCacheAutoConfiguration {
 		return new OperationAwareCacheInterceptor.PostProcessor(names(environment), beans);
 	}
 
-	private static List<String> names(Environment environment) {
-		return MembershipPropertyBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class))
-			.orElse(List.of());
+	private static ListedCacheNames names(Environment environment) {
+		return new ListedCacheNames(
+				MembershipPropertyBinder.bind(Binder.get(environment), EVICT, Bindable.listOf(String.class))
+					.orElse(List.of()));
 	}
 
 	@Bean("membership.evictionTimer")
@@ -89,22 +91,27 @@ public final class MembershipCacheAutoConfiguration {
 		return new EvictionHistories(timer.contextStart().millis());
 	}
 
+	@Bean("membership.cacheMeters")
+	@ConditionalOnMissingBean
+	CacheMeters membershipCacheMeters(BeanFactory beans) {
+		return new CacheMeters(beans);
+	}
+
 	@Bean("membership.evictionMail")
 	@ConditionalOnMissingBean
 	CacheEvictionPublisher membershipEvictionMail(ObjectProvider<Membership> membership, NodeTimer timer,
 			EvictionHistories histories, AbstractApplicationContext context, ClusterEventTracing tracing,
-			FinalActions finalActions) {
-		CacheEvictionPublisher publisher = new CacheEvictionPublisher(membership, timer, histories, context, tracing);
-		finalActions.add(publisher::finish);
-		return publisher;
+			CacheMeters meters) {
+		return new CacheEvictionPublisher(membership, timer, histories, context, tracing, meters);
 	}
 
 	@Bean("membership.evictions")
 	@ConditionalOnMissingBean
-	CacheEvictionCoordinator membershipEvictions(CacheEvictionPublisher publisher, DelayedTaskScheduler timer,
-			ClusterEventTracing tracing, ConfigurableApplicationContext context) {
-		return new CacheEvictionCoordinator(publisher, new NonBlockingCacheEvictor(
-				timer.delayedExecutors("membership-cache-watch"), tracing, context.getBeanFactory()), context);
+	CacheEvictionCoordinator membershipEvictions(CacheEvictionPublisher publisher, DelayedTaskScheduler watchdog,
+			NodeTimer timer, ClusterEventTracing tracing, CacheMeters meters, ConfigurableApplicationContext context) {
+		return new CacheEvictionCoordinator(publisher,
+				new NonBlockingCacheEvictor(watchdog.delayedExecutors("membership-cache-watch"), tracing, meters),
+				new RecentEvictions(timer::millis), meters, context);
 	}
 
 	@Bean("membership.listedCaches")
@@ -114,29 +121,47 @@ public final class MembershipCacheAutoConfiguration {
 		return new ClusteredCacheRegistry(context, coordinator);
 	}
 
+	@Bean("membership.secondLevelCacheCheck")
+	@ConditionalOnMissingBean
+	SecondLevelCacheCheck membershipSecondLevelCacheCheck() {
+		return new SecondLevelCacheCheck();
+	}
+
 	@Bean("membership.missedEvictionDetector")
 	@ConditionalOnMissingBean
 	MissedEvictionDetector membershipMissedEvictionDetector(Membership membership, EvictionHistories histories,
-			ClusteredCacheRegistry registry, NodeTimer timer, BeanFactory beans, MembershipProperties properties,
-			FinalActions finalActions) {
-		EvictionSummaryPublisher summaries = new EvictionSummaryPublisher(membership, histories, timer);
-		// A mocked node returns no subscription
-		Optional.ofNullable(membership.subscribe(summaries))
-			.ifPresent((subscription) -> finalActions.add(subscription::close));
-		finalActions.add(summaries::publishNow);
-		registry.onCachesAdded(summaries::requestSoon);
-		return new MissedEvictionDetector(histories, summaries, registry, timer, beans,
-				properties.getLifecycle().getPhase());
+			ClusteredCacheRegistry registry, NodeTimer timer, MembershipProperties properties) {
+		return new MissedEvictionDetector(histories, new EvictionSummaryPublisher(membership, histories, timer),
+				registry, timer, properties.getLifecycle().getPhase());
+	}
+
+	@Bean("membership.evictionInbox")
+	@ConditionalOnMissingBean
+	EvictionInbox membershipEvictionInbox(EvictionHistories histories, MissedEvictionDetector detector,
+			ClusteredCacheRegistry registry, CacheEvictionCoordinator coordinator, CacheMeters meters, NodeTimer timer,
+			ClusterEventTracing tracing) {
+		EvictionInbox inbox = new EvictionInbox(histories, detector, new EvictionApplier(registry, coordinator, meters),
+				timer, tracing);
+		registry.onCachesAdded(inbox::onCachesAdded);
+		return inbox;
 	}
 
 	@Bean("membership.remoteEvictions")
 	@ConditionalOnBean(value = ClusteredCacheRegistry.class, search = SearchStrategy.CURRENT)
 	@Lazy(false)
-	CacheEvictionReceiver membershipRemoteEvictions(Membership membership, ClusteredCacheRegistry registry,
-			MissedEvictionDetector detector, BeanFactory beans, ClusterEventTracing tracing,
-			FinalActions finalActions) {
-		CacheEvictionReceiver receiver = new CacheEvictionReceiver(membership, registry, detector, beans, tracing);
-		finalActions.add(() -> membership.removePublishedEventListener(receiver));
+	CacheEvictionReceiver membershipRemoteEvictions(Membership membership, EvictionInbox inbox,
+			MissedEvictionDetector detector, CacheEvictionPublisher publisher, FinalActions finalActions) {
+		EvictionSummaryPublisher summaries = detector.summaries();
+		publisher.onSummaryNeeded(summaries::publishSoon);
+		for (MembershipListener listener : List.of(summaries, publisher.memberListener())) {
+			// A mocked node returns no subscription
+			Optional.ofNullable(membership.subscribe(listener))
+				.ifPresent((subscription) -> finalActions.add(subscription::close));
+		}
+		finalActions.add(summaries::publishNow);
+		finalActions.add(publisher::finish);
+		CacheEvictionReceiver receiver = new CacheEvictionReceiver(membership, inbox, summaries);
+		finalActions.addLast(receiver::unregister);
 		return receiver;
 	}
 

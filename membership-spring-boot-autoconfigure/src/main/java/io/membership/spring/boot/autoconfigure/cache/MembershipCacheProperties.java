@@ -14,8 +14,8 @@ public class MembershipCacheProperties {
 	static final String PREFIX = "membership.cache";
 
 	/**
-	 * Names of the caches to evict cluster-wide. When one instance evicts, clears or
-	 * replaces entries, all other instances evict them.
+	 * Names of the caches to evict cluster-wide, in which * matches any text. When one
+	 * instance evicts, clears or replaces entries, all other instances evict them.
 	 */
 	private List<String> evict = new ArrayList<>();
 

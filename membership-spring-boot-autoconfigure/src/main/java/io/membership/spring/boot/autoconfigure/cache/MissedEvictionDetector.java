@@ -4,33 +4,30 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.cache.NodeTimer.Moment;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
-import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import org.springframework.beans.factory.BeanFactory;
 
 /**
- * Clears a cache if other instances report a batch of its evictions that does not arrive,
- * and that is not older than the cache's entries. Thread-safe.
+ * Decides to clear a cache if an eviction from it is reported but does not arrive, and is
+ * not older than the cache's entries. Confined to the lock of the {@link EvictionInbox},
+ * except for its lifecycle.
  */
 final class MissedEvictionDetector extends BeforeOrAfterNodeLifecycle {
 
-	static final CounterDefinition CLEARS = new CounterDefinition("membership.cache.clears",
-			"Caches that were cleared because this instance missed evictions", "cache", "reason");
-
-	/** How long a missing batch may take to be retransmitted. */
+	/** How long a missing eviction may take to be retransmitted. */
 	static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
-	private static final Logger logger = LoggerFactory.getLogger(MissedEvictionDetector.class);
+	/**
+	 * The events of one summary arrive within this time. Their caches are cleared
+	 * together, because one may be computed from another.
+	 */
+	private static final long SUMMARY_SPREAD_MILLIS = 300;
 
 	private final EvictionHistories histories;
 
@@ -40,32 +37,31 @@ final class MissedEvictionDetector extends BeforeOrAfterNodeLifecycle {
 
 	private final NodeTimer timer;
 
-	private final BeanFactory beans;
-
 	private final Map<String, Moment> clearedAt = new HashMap<>();
 
-	/** The time of the join, for each cache that had not been used by then. */
-	private final Map<String, Moment> unusedAt = new ConcurrentHashMap<>();
+	private final Set<String> usedBeforeJoin = ConcurrentHashMap.newKeySet();
 
 	private volatile @Nullable Moment joinedAt;
 
 	MissedEvictionDetector(EvictionHistories histories, EvictionSummaryPublisher summaries,
-			ClusteredCacheRegistry caches, NodeTimer timer, BeanFactory beans, int nodePhase) {
+			ClusteredCacheRegistry caches, NodeTimer timer, int nodePhase) {
 		super(phaseAfter(nodePhase));
 		this.histories = histories;
 		this.summaries = summaries;
 		this.caches = caches;
 		this.timer = timer;
-		this.beans = beans;
-
 	}
 
-	/** Notes the caches that evictions from before the join cannot affect. */
+	EvictionSummaryPublisher summaries() {
+		return this.summaries;
+	}
+
+	/** Notes the caches that evictions from before the join can affect. */
 	@Override
 	public void start() {
 		Moment now = this.timer.now();
+		this.caches.names().stream().filter((name) -> !this.caches.isUnused(name)).forEach(this.usedBeforeJoin::add);
 		this.joinedAt = now;
-		this.caches.names().stream().filter(this.caches::isUnused).forEach((name) -> this.unusedAt.put(name, now));
 		setRunning(true);
 	}
 
@@ -74,82 +70,106 @@ final class MissedEvictionDetector extends BeforeOrAfterNodeLifecycle {
 		setRunning(false);
 	}
 
-	/** Reads the reports in an event whose evictions this instance is about to apply. */
-	void onEvent(Map<?, ?> event, Duration age) {
-		long now = this.timer.now().millis();
-		Set<String> incomplete = new TreeSet<>();
-		for (BatchReport previous : listed(event.get(BatchReport.PREVIOUS))) {
-			EvictionHistory history = this.histories.of(previous.cache());
-			if (history.applyAfter(previous, now)) {
-				incomplete.add(previous.cache());
-			}
-			history.markReported(previous.next(), now - age.toMillis());
+	/** Returns for how long this instance has needed all evictions. */
+	long memberMillis() {
+		return Objects.requireNonNullElse(this.joinedAt, this.timer.contextStart()).millisUntil(this.timer.now());
+	}
+
+	/**
+	 * Reads the reports in an event, and returns whether an eviction has turned out
+	 * missing.
+	 * @param previous the reports that precede the evictions which are about to be
+	 * applied
+	 * @param announced the evictions whose keys the event omits
+	 */
+	boolean onEvent(Map<?, ?> event, List<BatchReport> previous, List<BatchReport> announced, Duration age) {
+		long now = this.timer.millis();
+		boolean isMissing = false;
+		for (BatchReport report : previous) {
+			isMissing |= this.histories.applyAfter(report, now);
+			this.histories.markReported(report.next(), now - age.toMillis());
 		}
-		for (BatchReport latest : listed(event.get(BatchReport.SUMMARY))) {
-			EvictionHistory history = this.histories.of(latest.cache());
-			if (history.learn(latest, now)) {
-				incomplete.add(latest.cache());
-			}
-			history.markReported(latest, now - age.toMillis());
+		for (BatchReport report : announced) {
+			isMissing |= this.histories.learn(report, now);
+		}
+		for (BatchReport report : BatchReport.decode(event.get(BatchReport.SUMMARY))) {
+			isMissing |= this.histories.learn(report, now);
+			this.histories.markReported(report, now - age.toMillis());
 		}
 		if (event.containsKey(BatchReport.SUMMARY) && age.compareTo(GRACE_PERIOD) < 0) {
 			this.summaries.countSummary();
 		}
-		incomplete.forEach((name) -> this.timer.schedule(GRACE_PERIOD, () -> check(name, now)));
 		// A late event may expire before it has reached all members
 		boolean isLate = age.compareTo(GRACE_PERIOD) > 0 && event.containsKey(BatchReport.PREVIOUS);
 		if (isLate || event.containsKey(EvictionSummaryPublisher.REQUEST)) {
 			this.summaries.publishSoon();
 		}
+		return isMissing;
 	}
 
-	void onEventDropped() {
-		this.summaries.requestSoon();
-		// The event may have been another instance's request
-		this.summaries.publishSoon();
+	/**
+	 * Returns the caches to clear, because the keys of the given evictions will not
+	 * arrive.
+	 */
+	Map<String, ClearReason> onSkipped(List<BatchReport> skipped) {
+		if (skipped.isEmpty()) {
+			return Map.of();
+		}
+		long now = this.timer.millis();
+		Map<String, ClearReason> clears = new TreeMap<>();
+		for (BatchReport report : skipped) {
+			ClearReason reason = (report.ageMillis() < EvictionLog.RETENTION_MILLIS) ? ClearReason.OVERFLOW
+					: ClearReason.MISSED;
+			this.histories.skip(report, now).ifPresent((time) -> decide(report.cache(), time, reason, clears));
+		}
+		return clears;
 	}
 
-	private List<BatchReport> listed(@Nullable Object reports) {
-		return BatchReport.decode(reports).stream().filter((report) -> this.caches.contains(report.cache())).toList();
+	/**
+	 * Returns the caches to clear for the evictions that were noticed as missing until a
+	 * time.
+	 */
+	Map<String, ClearReason> giveUpMissing(long noticedUntil) {
+		Map<String, ClearReason> clears = new TreeMap<>();
+		this.histories.giveUpMissing(noticedUntil)
+			.forEach((name, time) -> decide(name, time, ClearReason.MISSED, clears));
+		if (!clears.isEmpty()) {
+			this.histories.giveUpMissing(noticedUntil + SUMMARY_SPREAD_MILLIS)
+				.forEach((name, time) -> decide(name, time, ClearReason.MISSED, clears));
+		}
+		return clears;
 	}
 
-	private void check(String name, long noticedUntil) {
+	/**
+	 * Returns which of the caches that have ignored all evictions so far must be cleared.
+	 */
+	Map<String, ClearReason> onCachesAdded(Set<String> added) {
+		Map<String, ClearReason> clears = new TreeMap<>();
+		for (String name : added) {
+			if (!this.caches.isUnused(name)) {
+				this.usedBeforeJoin.add(name);
+				this.histories.latestTimeOf(name).ifPresent((time) -> decide(name, time, ClearReason.STARTUP, clears));
+			}
+		}
+		return clears;
+	}
+
+	private void decide(String name, long missedAt, ClearReason reason, Map<String, ClearReason> clears) {
 		Moment now = this.timer.now();
-		EvictionHistory history = this.histories.of(name);
-		long missedAt;
-		synchronized (this) {
-			OptionalLong missed = history.giveUpMissing(noticedUntil);
-			if (missed.isEmpty() || !this.clearedAt.getOrDefault(name, this.timer.contextStart())
-				.mayPrecede(missed.getAsLong(), now)) {
-				return;
-			}
-			missedAt = missed.getAsLong();
-			Moment empty = this.unusedAt.get(name);
-			if (empty != null && !empty.mayPrecede(missedAt, now) && !this.caches.loads(name).invalidateWarmUp()) {
-				return;
-			}
-			history.giveUpMissing(Long.MAX_VALUE);
-			this.clearedAt.put(name, now);
+		if (!this.clearedAt.getOrDefault(name, this.timer.contextStart()).mayPrecede(missedAt, now)
+				|| !this.caches.contains(name)) {
+			return;
 		}
-		this.caches.evictLocally(name, List.of());
 		Moment joined = this.joinedAt;
-		report(name, joined == null || !joined.mayPrecede(missedAt, now));
-	}
-
-	private void report(String name, boolean wasStarting) {
-		CLEARS.increment(this.beans, name, wasStarting ? "startup" : "missed");
-		if (wasStarting) {
-			logger
-				.info("Cleared a cache, because another instance evicted entries before this one had joined: cache={} "
-						+ "reason=startup. To keep a warm-up, let an ApplicationRunner call the @Cacheable methods.",
-						name);
+		boolean wasStarting = joined == null || !joined.mayPrecede(missedAt, now);
+		boolean wasEmpty = (wasStarting && joined != null && !this.usedBeforeJoin.contains(name))
+				|| this.caches.isUnused(name);
+		if (wasEmpty && !this.caches.loads(name).invalidateWarmUp()) {
+			return;
 		}
-		else {
-			logger.warn(
-					"Cleared a cache, because evictions of another instance have not arrived: cache={} reason=missed. "
-							+ "If this recurs, check for network outages, long pauses and overload.",
-					name);
-		}
+		this.histories.giveUpAll(name);
+		this.clearedAt.put(name, now);
+		clears.putIfAbsent(name, wasStarting ? ClearReason.STARTUP : reason);
 	}
 
 }

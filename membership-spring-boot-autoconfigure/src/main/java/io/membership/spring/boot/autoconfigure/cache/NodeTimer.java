@@ -1,16 +1,22 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
+import io.membership.concurrent.Threads;
 import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
 import io.membership.net.SeededPlatform;
 import io.membership.node.listeners.CoalescingCallbackQueue;
-import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 
 import org.springframework.context.ApplicationContext;
+import org.springframework.scheduling.support.TaskUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -47,9 +53,15 @@ final class NodeTimer {
 		}
 		else {
 			// A real protocol thread would keep a thread and a selector while it is idle
-			DelayedTaskScheduler timers = new DelayedTaskScheduler();
-			this.scheduler = (delay, task) -> timers.delayedExecutors(THREAD_NAME).apply(delay).execute(task);
-			this.stop = timers::close;
+			ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, Threads.factory(THREAD_NAME),
+					new ThreadPoolExecutor.DiscardPolicy());
+			timers.setKeepAliveTime(10, TimeUnit.SECONDS);
+			timers.allowCoreThreadTimeOut(true);
+			this.scheduler = (delay, task) -> {
+				Future<?> unused = timers.schedule(TaskUtils.decorateTaskWithErrorHandler(task, null, true),
+						delay.toNanos(), TimeUnit.NANOSECONDS);
+			};
+			this.stop = timers::shutdownNow;
 		}
 	}
 
@@ -58,7 +70,27 @@ final class NodeTimer {
 	}
 
 	Moment now() {
-		return new Moment(TimeUnit.NANOSECONDS.toMillis(this.platform.nanoTime()), this.platform.wallMicros() / 1000);
+		return new Moment(millis(), this.platform.wallMicros() / 1000);
+	}
+
+	/** Reads the monotonic clock. */
+	long millis() {
+		return TimeUnit.NANOSECONDS.toMillis(this.platform.nanoTime());
+	}
+
+	/** Lets time pass, and returns {@code false} if the thread is interrupted. */
+	boolean sleep(Duration time) {
+		try {
+			this.platform.createFuture().get(time.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return false;
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			// The future never completes
+		}
+		return true;
 	}
 
 	Moment contextStart() {
@@ -86,10 +118,15 @@ final class NodeTimer {
 
 		/**
 		 * Returns whether this moment may precede a time that was derived from another
-		 * member's report. Only the wall clock runs while this host is suspended.
+		 * member's report.
 		 */
 		boolean mayPrecede(long reportedMillis, Moment now) {
-			return now.millis - reportedMillis <= Math.max(now.millis - this.millis, now.wallMillis - this.wallMillis);
+			return now.millis - reportedMillis <= millisUntil(now);
+		}
+
+		/** Only the wall clock runs while this host is suspended. */
+		long millisUntil(Moment now) {
+			return Math.max(now.millis - this.millis, now.wallMillis - this.wallMillis);
 		}
 
 	}

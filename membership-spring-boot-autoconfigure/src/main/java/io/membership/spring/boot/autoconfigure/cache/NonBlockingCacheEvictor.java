@@ -2,6 +2,8 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -28,10 +29,10 @@ import org.springframework.util.ClassUtils;
  * evictions from other instances and for evictions after a commit.
  * <p>
  * In most caches, an eviction waits while a cache loader is computing the value of the
- * same key, and that loader may hang. Each eviction therefore runs on a separate thread.
- * An eviction that does not finish in time is called overdue. Until it finishes, reads of
- * the affected entries bypass the cache. A failing eviction does not affect other
- * evictions. Thread-safe.
+ * same key, and that loader may hang. Evictions that may block therefore run on a
+ * separate thread. An eviction that does not finish in time is called overdue. Until it
+ * finishes, reads of the affected entries bypass the cache. A failing eviction does not
+ * affect other evictions. Thread-safe.
  */
 final class NonBlockingCacheEvictor {
 
@@ -59,7 +60,7 @@ final class NonBlockingCacheEvictor {
 
 	private final ClusterEventTracing tracing;
 
-	private final BeanFactory beans;
+	private final CacheMeters meters;
 
 	private final Map<EvictionTarget, Eviction> running = new HashMap<>();
 
@@ -76,8 +77,8 @@ final class NonBlockingCacheEvictor {
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
 	 */
 	NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterEventTracing tracing,
-			BeanFactory beans) {
-		this.beans = beans;
+			CacheMeters meters) {
+		this.meters = meters;
 		// A transaction may still commit after this executor has shut down. The rejection
 		// handler then runs the eviction on the calling thread.
 		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, SLOW_EVICTION_THRESHOLD.toSeconds(),
@@ -88,30 +89,24 @@ final class NonBlockingCacheEvictor {
 	}
 
 	/**
-	 * Evicts entries. This method normally returns after the entries are removed. If the
-	 * removal takes too long, this method marks the eviction as overdue and returns.
-	 * Reads of the entries then bypass the cache until the removal finishes.
-	 * @param removal the action that removes entries. It receives the given entries, or
-	 * the whole cache if too many evictions are overdue.
+	 * Runs the steps in order, and normally returns after their entries are removed. A
+	 * removal that takes too long is marked as overdue, and another thread continues with
+	 * the next step. Reads of its entries then bypass the cache until it finishes.
 	 */
-	void evict(EvictionTarget entries, Consumer<EvictionTarget> removal) {
-		Eviction eviction;
-		boolean isNew;
-		synchronized (this) {
-			EvictionTarget affected = (this.running.containsKey(entries)
-					|| isBelowOverdueLimit(entries.forWholeCache())) ? entries : entries.forWholeCache();
-			isNew = !this.running.containsKey(affected);
-			eviction = this.running.computeIfAbsent(affected, Eviction::new);
-			eviction.pendingRemoval = removal;
-			if (this.overdue.containsKey(affected)) {
-				return;
+	void evictInOrder(List<Step> steps) {
+		if (steps.stream().noneMatch(Step::mayBlock)) {
+			for (Step step : steps) {
+				step.preparation().run();
+				evictOnCallingThread(step.entries(), step.removal());
 			}
+			return;
 		}
-		if (isNew) {
-			start(eviction);
-		}
-		if (!eviction.await()) {
-			markOverdue(eviction);
+		Iterator<Step> rest = steps.iterator();
+		boolean isDone = false;
+		while (!isDone) {
+			StepRunner runner = new StepRunner(rest);
+			start(runner);
+			isDone = runner.await();
 		}
 	}
 
@@ -127,20 +122,29 @@ final class NonBlockingCacheEvictor {
 	}
 
 	private boolean isBelowOverdueLimit(EvictionTarget cache) {
-		return this.overdue.keySet()
+		return this.overdue.size() < MAX_OVERDUE || this.overdue.keySet()
 			.stream()
 			.map(EvictionTarget::forWholeCache)
 			.filter(cache::equals)
 			.count() < MAX_OVERDUE;
 	}
 
-	private void start(Eviction eviction) {
+	private void start(StepRunner runner) {
 		try {
-			this.executor.execute(this.tracing.propagateContext(eviction));
+			Runnable traced = this.tracing.propagateContext(runner);
+			this.executor.execute(() -> {
+				try {
+					traced.run();
+				}
+				finally {
+					runner.finished.countDown();
+				}
+			});
 		}
 		catch (OutOfMemoryError ex) {
 			// No thread can be created, so evict on the calling thread
-			eviction.run();
+			runner.run();
+			runner.finished.countDown();
 		}
 	}
 
@@ -169,7 +173,7 @@ final class NonBlockingCacheEvictor {
 		if (this.executor.isShutdown()) {
 			return;
 		}
-		CacheEvictionPublisher.EVENT_COUNTER.increment(this.beans, entries.cache(), "failed");
+		this.meters.countEvictions(entries.cache(), "failed", 1);
 		if (this.failingCaches.add(entries.forWholeCache())) {
 			logger.error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
 					entries.cache(), ClassUtils.getUserClass(entries.manager()).getName(), failure);
@@ -189,6 +193,110 @@ final class NonBlockingCacheEvictor {
 
 		EvictionTarget forWholeCache() {
 			return new EvictionTarget(this.manager, this.cache, null);
+		}
+
+	}
+
+	/**
+	 * One of several evictions that keep their order.
+	 *
+	 * @param removal receives the entries, or the whole cache if too many evictions are
+	 * overdue
+	 * @param preparation runs just before the removal, and must not block
+	 * @param mayBlock whether the removal needs another thread
+	 */
+	record Step(Runnable preparation, EvictionTarget entries, boolean mayBlock, Consumer<EvictionTarget> removal) {
+	}
+
+	/**
+	 * Runs steps until none is left, or until the caller has given up waiting for one.
+	 */
+	private final class StepRunner implements Runnable {
+
+		private final Iterator<Step> steps;
+
+		private final CountDownLatch finished = new CountDownLatch(1);
+
+		private @Nullable Eviction current;
+
+		private boolean isAbandoned;
+
+		StepRunner(Iterator<Step> steps) {
+			this.steps = steps;
+		}
+
+		@Override
+		public void run() {
+			for (Step step = nextStep(); step != null; step = nextStep()) {
+				step.preparation().run();
+				evict(step.entries(), step.removal());
+			}
+		}
+
+		private synchronized @Nullable Step nextStep() {
+			this.current = null;
+			return (!this.isAbandoned && this.steps.hasNext()) ? this.steps.next() : null;
+		}
+
+		private void evict(EvictionTarget entries, Consumer<EvictionTarget> removal) {
+			NonBlockingCacheEvictor evictor = NonBlockingCacheEvictor.this;
+			Eviction eviction;
+			boolean isNew;
+			synchronized (evictor) {
+				EvictionTarget affected = (evictor.running.containsKey(entries)
+						|| isBelowOverdueLimit(entries.forWholeCache())) ? entries : entries.forWholeCache();
+				isNew = !evictor.running.containsKey(affected);
+				eviction = evictor.running.computeIfAbsent(affected, Eviction::new);
+				eviction.pendingRemoval = removal;
+				if (evictor.overdue.containsKey(affected)) {
+					return;
+				}
+			}
+			if (!isNew) {
+				if (!eviction.await()) {
+					markOverdue(eviction);
+				}
+				return;
+			}
+			synchronized (this) {
+				this.current = eviction;
+			}
+			if (entries.key() != null && eviction.entries.key() == null) {
+				evictor.meters.countClear(entries.cache(), ClearReason.BLOCKED);
+			}
+			eviction.run();
+		}
+
+		/** Returns {@code false} if another thread must run the remaining steps. */
+		boolean await() {
+			boolean isInterrupted = false;
+			try {
+				Eviction previous = null;
+				while (true) {
+					try {
+						if (this.finished.await(CALLER_TIMEOUT.toMillis() / 2, TimeUnit.MILLISECONDS)) {
+							return true;
+						}
+					}
+					catch (InterruptedException ex) {
+						// The caller relies on the removal, and the wait is short
+						isInterrupted = true;
+					}
+					synchronized (this) {
+						if (previous != null && previous.equals(this.current)) {
+							this.isAbandoned = true;
+							markOverdue(previous);
+							return !this.steps.hasNext();
+						}
+						previous = this.current;
+					}
+				}
+			}
+			finally {
+				if (isInterrupted) {
+					Thread.currentThread().interrupt();
+				}
+			}
 		}
 
 	}

@@ -4,12 +4,18 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 
+import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
@@ -33,19 +39,25 @@ import org.springframework.util.function.SingletonSupplier;
 @SuppressWarnings("serial")
 final class OperationAwareCacheInterceptor extends CacheInterceptor {
 
-	private static final boolean REACTIVE_TRANSACTIONS_PRESENT = ClassUtils.isPresent("reactor.core.publisher.Mono",
-			OperationAwareCacheInterceptor.class.getClassLoader())
-			&& ClassUtils.isPresent("org.springframework.transaction.reactive.TransactionContext",
-					OperationAwareCacheInterceptor.class.getClassLoader());
+	private static final boolean REACTOR_PRESENT = ClassUtils.isPresent("reactor.core.publisher.Mono",
+			OperationAwareCacheInterceptor.class.getClassLoader());
 
-	private final @Nullable ReactiveTransactionEvictions reactiveEvictions = REACTIVE_TRANSACTIONS_PRESENT
-			? new ReactiveTransactionEvictions() : null;
+	/**
+	 * The caches that the annotated calls on this thread may change, with the innermost
+	 * call last.
+	 */
+	private static final ThreadLocal<List<EvictionBroadcastingCache>> CHANGED_CACHES = ThreadLocal
+		.withInitial(ArrayList::new);
 
-	private final List<String> cacheNames;
+	private static final int MAX_DIRECT_LOOKUPS = 16;
+
+	private final ListedCacheNames cacheNames;
 
 	private final SingletonSupplier<ClusteredCacheRegistry> registry;
 
-	private OperationAwareCacheInterceptor(CacheInterceptor original, List<String> cacheNames, BeanFactory beans) {
+	private final List<DirectLookup> directLookups = new CopyOnWriteArrayList<>();
+
+	private OperationAwareCacheInterceptor(CacheInterceptor original, ListedCacheNames cacheNames, BeanFactory beans) {
 		this.cacheNames = cacheNames;
 		this.registry = SingletonSupplier.of(() -> beans.getBean(ClusteredCacheRegistry.class));
 		configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
@@ -66,27 +78,94 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	@Override
 	protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method,
 			@Nullable Object[] args) {
-		if (this.reactiveEvictions != null && this.reactiveEvictions.supports(method)) {
-			return this.reactiveEvictions.execute(() -> super.execute(invoker, target, method, args));
+		List<EvictionBroadcastingCache> stack = CHANGED_CACHES.get();
+		int outerSize = stack.size();
+		Object result = null;
+		try {
+			result = super.execute(invoker, target, method, args);
 		}
-		return super.execute(invoker, target, method, args);
+		finally {
+			if (stack.size() > outerSize) {
+				List<EvictionBroadcastingCache> own = stack.subList(outerSize, stack.size());
+				List<EvictionBroadcastingCache> changed = List.copyOf(own);
+				own.clear();
+				result = followChanges(method, result, changed);
+			}
+		}
+		return result;
+	}
+
+	/** Lets the caches repeat their evictions when the work of a call has ended. */
+	private static @Nullable Object followChanges(Method method, @Nullable Object result,
+			List<EvictionBroadcastingCache> caches) {
+		if (result != null && REACTOR_PRESENT && ReactiveResults.supports(method)) {
+			return ReactiveResults.follow(result, caches);
+		}
+		if (result instanceof CompletionStage<?> future) {
+			CompletionStage<?> unused = future
+				.whenComplete((value, failure) -> caches.forEach(EvictionBroadcastingCache::afterInvocation));
+		}
+		else if (!CurrentTransaction.exists()) {
+			caches.forEach(EvictionBroadcastingCache::afterInvocation);
+		}
+		return result;
 	}
 
 	@Override
 	protected Collection<? extends Cache> getCaches(CacheOperationInvocationContext<CacheOperation> context,
 			CacheResolver resolver) {
+		CacheOperation operation = context.getOperation();
+		Cache only = findWithoutProxy(operation, resolver);
+		if (only != null) {
+			return List.of(decorate(resolver, only, operation));
+		}
 		List<Cache> caches = new ArrayList<>(super.getCaches(context, resolver));
-		caches.replaceAll((cache) -> this.cacheNames.contains(cache.getName())
-				? decorate(resolver, cache, context.getOperation()) : cache);
+		caches.replaceAll((cache) -> decorate(resolver, cache, operation));
 		return caches;
 	}
 
+	/**
+	 * Serves the usual operation, because a call through a manager's proxy takes as long
+	 * as the hit.
+	 */
+	private @Nullable Cache findWithoutProxy(CacheOperation operation, CacheResolver resolver) {
+		Set<String> names = operation.getCacheNames();
+		if (names.size() != 1 || resolver.getClass() != SimpleCacheResolver.class) {
+			return null;
+		}
+		CacheManager manager = ((SimpleCacheResolver) resolver).getCacheManager();
+		for (DirectLookup known : this.directLookups) {
+			if (known.isFor(manager)) {
+				return known.caches().apply(names.iterator().next(), operation);
+			}
+		}
+		if (this.directLookups.size() < MAX_DIRECT_LOOKUPS) {
+			this.directLookups
+				.add(new DirectLookup(manager, BroadcastingCacheManagerPostProcessor.lookupWithoutProxy(manager)));
+		}
+		return null;
+	}
+
 	private Cache decorate(CacheResolver resolver, Cache cache, CacheOperation operation) {
-		EvictionBroadcastingCache decorated = this.registry.obtain().decorate(resolver, cache).forOperation(operation);
-		if (this.reactiveEvictions != null && !(operation instanceof CacheableOperation)) {
-			this.reactiveEvictions.addToCurrentCall(decorated);
+		if (!(cache instanceof EvictionBroadcastingCache) && !this.cacheNames.matches(cache.getName())) {
+			return cache;
+		}
+		EvictionBroadcastingCache decorated = (cache instanceof EvictionBroadcastingCache prepared
+				&& prepared.hasOperation()) ? prepared
+						: this.registry.obtain().decorate(resolver, cache).forOperation(operation);
+		if (!(operation instanceof CacheableOperation)) {
+			CHANGED_CACHES.get().add(decorated);
 		}
 		return decorated;
+	}
+
+	private record DirectLookup(CacheManager manager, BiFunction<String, CacheOperation, @Nullable Cache> caches) {
+
+		@SuppressWarnings("ReferenceEquality") // A proxy's equals compares its advisors
+		boolean isFor(CacheManager other) {
+			return this.manager == other;
+		}
+
 	}
 
 	/**
@@ -97,11 +176,11 @@ final class OperationAwareCacheInterceptor extends CacheInterceptor {
 	 */
 	static final class PostProcessor implements BeanPostProcessor, PriorityOrdered {
 
-		private final List<String> cacheNames;
+		private final ListedCacheNames cacheNames;
 
 		private final BeanFactory beans;
 
-		PostProcessor(List<String> cacheNames, BeanFactory beans) {
+		PostProcessor(ListedCacheNames cacheNames, BeanFactory beans) {
 			this.cacheNames = cacheNames;
 			this.beans = beans;
 		}

@@ -1,5 +1,55 @@
 /**
  * Auto-configuration for cluster-wide cache eviction.
+ *
+ * <h2>Design</h2>
+ * <p>
+ * <b>Sending.</b> {@code EvictionBroadcastingCache} sees the application's calls, and
+ * {@code CacheEvictionCoordinator} defers them to the commit. Each eviction is then
+ * appended to the one {@code EvictionLog} of this start, which is called a
+ * <em>source</em>. It gets a <em>sequence</em> across all caches, which orders it, and a
+ * <em>number</em> within its cache, by which all releases tell what they have missed. Two
+ * carriers read the log:
+ * <ul>
+ * <li>{@code EvictionSender} has a cursor for each member, with at most one request in
+ * flight. The reply names the member's position, and the next request has all that
+ * follows it. A cursor is <em>unknown</em> at first and after a failure, and then sends
+ * an empty request. Evictions that the log has dropped are sent as reports.</li>
+ * <li>{@code EvictionEventPublisher} publishes the log as events, but only while a member
+ * has no connection, or does not answer.</li>
+ * </ul>
+ * <p>
+ * <b>Receiving.</b> {@code EvictionInbox} takes both carriers, omits duplicates by their
+ * numbers, and passes the rest to {@code EvictionApplier}. {@code EvictionHistory}
+ * records the numbers, {@code EvictionSummaryPublisher} reports them when the member list
+ * changes, and {@code MissedEvictionDetector} decides whether a number that does not
+ * arrive clears its cache.
+ * <p>
+ * <b>Invariants.</b>
+ * <ol>
+ * <li>Each number is applied, or is covered by a later clear, or is older than all
+ * entries of its cache.</li>
+ * <li>The evictions of a source are <em>last</em> applied in the order of their sequence.
+ * One that overtakes another is applied at once, and again after it.</li>
+ * <li>A cache that a batch clears stores nothing until the whole batch is applied,
+ * because the clear replaces evictions at unknown positions.</li>
+ * <li>{@code CacheLoadTracker} records an eviction just before the entry is removed, and
+ * a load is checked again after its value is stored. In a race, one of them therefore
+ * removes the value.</li>
+ * <li>{@code CacheKeyTypes} knows the classes in a key before that key is loaded or
+ * stored, so an eviction with an unknown class matches no entry.</li>
+ * </ol>
+ * <p>
+ * <b>Locks.</b> The inbox holds its lock while it applies a batch. The caches are called
+ * on another thread, which {@code NonBlockingCacheEvictor} gives up after 100 ms in one
+ * call. The event publisher holds its lock while it calls the node, and no evicting
+ * thread takes that lock before the shutdown. All other locks guard only memory. None is
+ * held while a request is sent, because a simulated node runs that work on the calling
+ * thread.
+ * <p>
+ * <b>Races.</b> A summary can overtake the evictions that it reports, so a missing number
+ * gets a grace period. An eviction can precede its sender's knowledge of a new member, so
+ * a new cursor begins in the past. A crash can leave an eviction with only some members,
+ * so a suspicion also causes a summary.
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.cache;

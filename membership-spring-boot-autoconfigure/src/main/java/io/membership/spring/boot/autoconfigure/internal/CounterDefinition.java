@@ -36,7 +36,12 @@ public record CounterDefinition(String name, String description, List<String> ta
 	 * @param tagValues one value for each tag key
 	 */
 	public void increment(BeanFactory beans, String... tagValues) {
-		beans.getBeanProvider(Sink.class).forEach((sink) -> sink.increment(this, tagValues));
+		add(beans, 1, tagValues);
+	}
+
+	/** Works like {@link #increment}, but adds the given amount. */
+	public void add(BeanFactory beans, long amount, String... tagValues) {
+		beans.getBeanProvider(Sink.class).forEach((sink) -> sink.add(this, amount, tagValues));
 	}
 
 	/**
@@ -45,7 +50,7 @@ public record CounterDefinition(String name, String description, List<String> ta
 	 */
 	interface Sink {
 
-		void increment(CounterDefinition definition, String... tagValues);
+		void add(CounterDefinition definition, long amount, String... tagValues);
 
 	}
 
@@ -84,8 +89,9 @@ public record CounterDefinition(String name, String description, List<String> ta
 		}
 
 		@Override
-		public void increment(CounterDefinition definition, String... tagValues) {
-			this.registries.forEach((registry) -> counter(definition, tagValues).register(registry).increment());
+		public void add(CounterDefinition definition, long amount, String... tagValues) {
+			this.registries
+				.forEach((registry) -> counter(definition, tagValues).register(registry).increment((double) amount));
 		}
 
 	}

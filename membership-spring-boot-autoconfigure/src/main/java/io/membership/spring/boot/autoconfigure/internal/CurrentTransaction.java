@@ -73,6 +73,29 @@ public final class CurrentTransaction {
 		}
 	}
 
+	/**
+	 * Registers a task that runs when the current transaction ends in any way. Does
+	 * nothing if no transaction is active.
+	 */
+	public static void afterCompletion(Runnable task) {
+		if (exists()) {
+			CompletionSynchronization.register(task);
+		}
+	}
+
+	private record CompletionSynchronization(Runnable task) implements TransactionSynchronization {
+
+		static void register(Runnable task) {
+			TransactionSynchronizationManager.registerSynchronization(new CompletionSynchronization(task));
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			this.task.run();
+		}
+
+	}
+
 	private static final class RollbackSynchronization implements TransactionSynchronization {
 
 		private final Runnable task;

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
@@ -50,6 +51,8 @@ import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests cluster-wide cache eviction with hanging loads, failing managers and unusual
@@ -90,12 +93,12 @@ class CacheEvictionEdgeCaseTests {
 				prices.evict(1);
 				startHangingLoad(prices, 1);
 			});
-			this.other.publish(CacheEvictionPublisher.EVENT,
+			this.other.publish(EvictionEvent.NAME,
 					Map.of("prices", List.of("i1", "i17", "i2"), "users", List.of("i7")));
 			awaitCondition(() -> prices.get(2) == null && prices.get(17) == null && users.get(7) == null);
 			assertThat(prices.get(3)).isNotNull();
 
-			this.other.publish(CacheEvictionPublisher.EVENT, Map.of("prices", List.of()));
+			this.other.publish(EvictionEvent.NAME, Map.of("prices", List.of()));
 			awaitCondition(() -> prices.get(3) == null);
 			assertThat(prices.get(3, () -> "new")).isEqualTo("new");
 
@@ -106,21 +109,24 @@ class CacheEvictionEdgeCaseTests {
 
 	@Test
 	void blockedEvictionsUseFewThreadsAndAreLogged(CapturedOutput output) {
+		CacheMeters meters = mock(CacheMeters.class);
 		NonBlockingCacheEvictor evictor = new NonBlockingCacheEvictor((delay) -> Runnable::run,
-				new ClusterEventTracing(new StaticListableBeanFactory()), new StaticListableBeanFactory());
+				new ClusterEventTracing(new StaticListableBeanFactory()), meters);
 		AtomicInteger started = new AtomicInteger();
 
 		for (int key = 0; key < 100; key++) {
-			evictor.evict(new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", key), (entries) -> {
+			evictor.evictInOrder(List.of(new NonBlockingCacheEvictor.Step(() -> {
+			}, new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", key), true, (entries) -> {
 				started.incrementAndGet();
 				this.loadResult.join();
-			});
+			})));
 		}
 
 		awaitCondition(() -> started.get() == NonBlockingCacheEvictor.MAX_OVERDUE + 1);
 		assertThat(evictor.isOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", 99))).isTrue();
 		assertThat(evictor.isOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "another", 99))).isFalse();
 		assertThat(output).contains("Add a timeout to the code that loads the cached value. cache=stuck");
+		then(meters).should().countClear("stuck", ClearReason.BLOCKED);
 		evictor.close();
 	}
 
@@ -133,8 +139,7 @@ class CacheEvictionEdgeCaseTests {
 				near.getCache("prices").put(2, "old");
 				near.getCache("users").put(2, "old");
 
-				this.other.publish(CacheEvictionPublisher.EVENT,
-						Map.of("prices", List.of("i1", "i2"), "users", List.of()));
+				this.other.publish(EvictionEvent.NAME, Map.of("prices", List.of("i1", "i2"), "users", List.of()));
 
 				awaitCondition(() -> near.getCache("prices").get(2) == null && near.getCache("users").get(2) == null
 						&& output.toString().contains("cache=prices manager=" + FailingCacheManager.class.getName()));
@@ -219,7 +224,7 @@ class CacheEvictionEdgeCaseTests {
 		runnerWith(manager("simple")).run((parent) -> children.withParent(parent).run((child) -> {
 			cache(parent, "prices").put(1, "old");
 			cache(child, "prices").put(1, "old");
-			this.other.publish(CacheEvictionPublisher.EVENT, Map.of("prices", List.of("i1")));
+			this.other.publish(EvictionEvent.NAME, Map.of("prices", List.of("i1")));
 			awaitCondition(() -> cache(parent, "prices").get(1) == null && cache(child, "prices").get(1) == null);
 			cache(child, "prices").evict(2);
 		}));
@@ -260,7 +265,8 @@ class CacheEvictionEdgeCaseTests {
 			EvictionBroadcastingCache prices = (EvictionBroadcastingCache) cache(context, "prices");
 			for (int i = 0; i < 2; i++) {
 				startHangingLoad(prices, 1);
-				context.getBean(ClusteredCacheRegistry.class).evictLocally("prices", List.of(1));
+				context.getBean(EvictionInbox.class)
+					.onEvent(MemberUri.parse("other:3301"), Map.of("prices", List.of("i1")), Duration.ZERO, false);
 			}
 			assertThat(prices.get(1, () -> "new")).isEqualTo("new");
 		});
@@ -299,8 +305,8 @@ class CacheEvictionEdgeCaseTests {
 
 	@Test
 	void proxyClassOfAManagerIsKnownAheadOfTime() {
-		BroadcastingCacheManagerPostProcessor processor = new BroadcastingCacheManagerPostProcessor(List.of(),
-				new DefaultListableBeanFactory());
+		BroadcastingCacheManagerPostProcessor processor = new BroadcastingCacheManagerPostProcessor(
+				new ListedCacheNames(List.of()), new DefaultListableBeanFactory());
 
 		assertThat(processor.postProcessAfterInitialization(manager("caffeine"), "manager"))
 			.isInstanceOf(CaffeineCacheManager.class)
@@ -317,10 +323,14 @@ class CacheEvictionEdgeCaseTests {
 	}
 
 	private List<Object> publishedKeys() {
-		return this.cluster.events().stream().<Object>flatMap((event) -> {
-			List<?> keys = (List<?>) ((Map<?, ?>) event.value()).get("prices");
-			return keys.isEmpty() ? Stream.of("all") : keys.stream();
-		}).toList();
+		return this.cluster.events()
+			.stream()
+			.filter((event) -> !((Map<?, ?>) event.value()).containsKey(BatchReport.SUMMARY))
+			.<Object>flatMap((event) -> {
+				List<?> keys = (List<?>) ((Map<?, ?>) event.value()).get("prices");
+				return keys.isEmpty() ? Stream.of("all") : keys.stream();
+			})
+			.toList();
 	}
 
 	private ApplicationContextRunner runnerWith(CacheManager manager) {

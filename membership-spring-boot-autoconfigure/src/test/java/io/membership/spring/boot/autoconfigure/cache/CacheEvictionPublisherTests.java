@@ -1,8 +1,11 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.stream.IntStream;
 
 import io.membership.EventRejectedException;
@@ -30,7 +33,7 @@ import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 
-/** Tests that no eviction is lost before it is published. The tests run the timers. */
+/** Tests that no eviction is lost before a node without connections has published it. */
 @ExtendWith(OutputCaptureExtension.class)
 class CacheEvictionPublisherTests {
 
@@ -40,7 +43,7 @@ class CacheEvictionPublisherTests {
 
 	private final GenericApplicationContext context = new GenericApplicationContext();
 
-	private final List<Runnable> timers = new ArrayList<>();
+	private final Queue<Map.Entry<Long, Runnable>> timers = new PriorityQueue<>(Map.Entry.comparingByKey());
 
 	private final List<Object> published = new ArrayList<>();
 
@@ -48,7 +51,9 @@ class CacheEvictionPublisherTests {
 
 	private final CacheEvictionPublisher publisher = new CacheEvictionPublisher(
 			this.beans.getBeanProvider(Membership.class), this.timer, new EvictionHistories(0), this.context,
-			new ClusterEventTracing(this.beans));
+			new ClusterEventTracing(this.beans), new CacheMeters(this.beans));
+
+	private long now;
 
 	private int rejections;
 
@@ -59,8 +64,11 @@ class CacheEvictionPublisherTests {
 	void start() {
 		this.context.refresh();
 		given(this.timer.platform()).willReturn(Platform.REAL);
-		given(this.timer.now()).willReturn(new NodeTimer.Moment(0, 0));
-		willAnswer((call) -> this.timers.add(call.getArgument(1))).given(this.timer).schedule(any(), any());
+		given(this.timer.millis()).will((call) -> this.now);
+		given(this.timer.sleep(any())).will((call) -> ++this.now > 0);
+		willAnswer((call) -> this.timers
+			.add(Map.entry(this.now + call.<Duration>getArgument(0).toMillis(), call.getArgument(1)))).given(this.timer)
+			.schedule(any(), any());
 		setNodeRunning(true);
 		willAnswer((call) -> {
 			if (this.rejections-- > 0) {
@@ -73,37 +81,34 @@ class CacheEvictionPublisherTests {
 	}
 
 	@Test
-	void rejectedBatchIsRetriedAndTheTimerThenStops() {
+	void rejectedEventIsRetriedAndTheTimersThenStop() {
 		this.rejections = 1;
 		evict("a");
-		runTimers();
+		pass(10);
 		assertThat(this.published).isEmpty();
-		runTimers();
+		pass(100);
 		assertThat(this.published).containsExactly(List.of("a"));
-		assertThat(this.timers).as("the pause before the next batch").hasSize(1);
-		runTimers();
+		pass(60_000);
 		assertThat(this.timers).isEmpty();
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void rejectedBatchIsMergedWithAConcurrentEviction(boolean isClear) {
+	@Test
+	void rejectedEventKeepsItsPlaceBeforeAConcurrentEviction() {
 		this.rejections = 1;
 		this.duringRejection = () -> evict("b");
-		evict(isClear ? null : "a");
-		runTimers();
-		runTimers();
-		assertThat(this.published).containsExactly(isClear ? List.of() : List.of("b", "a"));
+		evict("a");
+		pass(200);
+		assertThat(this.published).containsExactly(List.of("a", "b"));
 	}
 
 	@Test
 	void evictionOfAStoppedContextIsSentAfterItsRestart() {
 		this.publisher.stop();
 		evict("a");
-		runTimers();
+		pass(1000);
 		assertThat(this.published).isEmpty();
 		this.publisher.start();
-		runTimers();
+		pass(1000);
 		assertThat(this.published).containsExactly(List.of("a"));
 	}
 
@@ -142,65 +147,78 @@ class CacheEvictionPublisherTests {
 	}
 
 	@Test
-	void batchThatCannotBeMadeSmallerIsReportedOnce(CapturedOutput output) {
+	void evictionThatFitsInNoEventIsReportedOnce(CapturedOutput output) {
 		willThrow(new InvalidPayloadException("Too large")).given(this.node).checkPublishable(any(), any());
 		evict("a");
-		this.publisher.add("users", StaleCacheKeys::markAllStale);
-		runTimers();
-		assertThat(output).containsOnlyOnce("Failed to publish evictions for the caches [prices")
-			.containsOnlyOnce("Failed to publish evictions for the caches [users]")
-			.containsOnlyOnce("clear the whole cache: cache=prices");
+		pass(2000);
+		assertThat(output).containsOnlyOnce("does not fit in a packet: cache=prices");
 	}
 
 	@Test
-	void clearIsNotHiddenByTheKeysOfItsBatch() {
-		evict("a");
-		evict(null);
-		evict("b");
-		runTimers();
+	void keysThatFitInNoEventShareOneClear() {
+		willAnswer((call) -> {
+			if (call.getArgument(1).toString().contains("long")) {
+				throw new InvalidPayloadException("Too large");
+			}
+			return null;
+		}).given(this.node).checkPublishable(any(), any());
+		IntStream.range(0, 3).forEach((key) -> evict("long" + key));
+		pass(2000);
 		assertThat(this.published).containsExactly(List.of());
 	}
 
 	@Test
-	void tooManyKeysClearTheCacheWithOneWarning(CapturedOutput output) {
-		IntStream.range(0, StaleCacheKeys.MAX_KEYS).forEach((key) -> evict("i" + key));
+	void keyThatFollowsAClearIsSentInTheNextEvent() {
+		evict("a");
 		evict(null);
-		runTimers();
-		assertThat(output).doesNotContain("Too many keys");
-		for (int batch = 0; batch < 2; batch++) {
-			IntStream.rangeClosed(0, StaleCacheKeys.MAX_KEYS).forEach((key) -> evict("i" + key));
-			runTimers();
+		evict("b");
+		pass(10);
+		assertThat(this.published).containsExactly(List.of(), List.of("b"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void clearReplacesTooManyKeys(boolean isAtRateLimit, CapturedOutput output) {
+		int limit = isAtRateLimit ? EvictionEventPublisher.MAX_WAITING_AT_RATE_LIMIT
+				: EvictionEventPublisher.MAX_WAITING;
+		for (int count : List.of(limit, limit + 1, limit + 1)) {
+			this.published.clear();
+			this.rejections = isAtRateLimit ? EvictionEventPublisher.ATTEMPTS_AT_RATE_LIMIT : 0;
+			IntStream.range(0, count).forEach((key) -> evict("i" + key));
+			pass(2000);
+			assertThat(this.published.equals(List.of(List.of()))).as("cleared for %d keys", count)
+				.isEqualTo(count > limit);
 		}
-		assertThat(this.published).hasSize(3).containsOnly(List.of());
 		assertThat(output).containsOnlyOnce("Too many keys");
 	}
 
 	@Test
 	void warnsOnceIfARunningNodeKeepsRejectingEvictions(CapturedOutput output) {
-		setNodeRunning(false);
-		publishAfterRejections(5);
-		setNodeRunning(true);
-		publishAfterRejections(2);
-		publishAfterRejections(2);
+		publishAfterRejections(EvictionEventPublisher.ATTEMPTS_BEFORE_WARNING - 1);
+		publishAfterRejections(EvictionEventPublisher.ATTEMPTS_BEFORE_WARNING - 1);
 		assertThat(output).doesNotContain("keep stale values: caches=[prices]");
-		publishAfterRejections(7);
+		publishAfterRejections(3 * EvictionEventPublisher.ATTEMPTS_BEFORE_WARNING);
 		assertThat(output).containsOnlyOnce("keep stale values: caches=[prices]. Busy.");
 	}
 
 	private void publishAfterRejections(int count) {
 		this.rejections = count;
 		evict("a");
-		IntStream.rangeClosed(0, count).forEach((attempt) -> runTimers());
+		pass(10_000);
 	}
 
 	private void evict(@Nullable String key) {
-		this.publisher.add("prices", (keys) -> keys.add(key));
+		this.publisher.add("prices", key);
 	}
 
-	private void runTimers() {
-		List<Runnable> due = List.copyOf(this.timers);
-		this.timers.clear();
-		due.forEach(Runnable::run);
+	private void pass(long millis) {
+		long end = this.now + millis;
+		while (!this.timers.isEmpty() && this.timers.element().getKey() <= end) {
+			Map.Entry<Long, Runnable> due = this.timers.remove();
+			this.now = due.getKey();
+			due.getValue().run();
+		}
+		this.now = end;
 	}
 
 	private void setNodeRunning(boolean isRunning) {

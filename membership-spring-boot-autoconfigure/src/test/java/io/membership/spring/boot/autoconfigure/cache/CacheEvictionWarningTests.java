@@ -37,9 +37,9 @@ class CacheEvictionWarningTests {
 			fares.evict(1);
 			fares.clear();
 			assertThat(output).doesNotContain("cache=fares keyType");
-			fares.evict(1.5);
-			fares.evict(2.5);
-			assertThat(output).containsOnlyOnce("cache=fares keyType=java.lang.Double");
+			fares.evict(new Object());
+			fares.evict(new Object());
+			assertThat(output).containsOnlyOnce("cache=fares keyType=java.lang.Object");
 		});
 	}
 

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.cache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -41,6 +42,10 @@ class EvictionBroadcastingCacheTests {
 	private static final int KEY = 1;
 
 	private final CacheEvictionPublisher publisher = mock(CacheEvictionPublisher.class);
+
+	private final AtomicLong millis = new AtomicLong();
+
+	private final CacheMeters meters = new CacheMeters(new StaticListableBeanFactory());
 
 	private final CacheEvictionCoordinator coordinator = coordinator();
 
@@ -200,10 +205,88 @@ class EvictionBroadcastingCacheTests {
 	void evictionStillCountsAfterMoreEvictionsThanAreRemembered() {
 		Cache reader = forCacheable();
 		receiveEviction();
-		IntStream.rangeClosed(1, CacheLoadTracker.CAPACITY)
+		IntStream.rangeClosed(1, RecentEvictions.MAX_KEYS)
 			.forEach((other) -> this.coordinator.loads("prices").onEviction(KEY + other, true));
 		reader.put(KEY, "old");
 		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 0, RecentEvictions.MAX_AGE_MILLIS })
+	void loadSurvivesManyEvictionsOfOtherKeysUntilTheyExpire(long age) {
+		Cache reader = forCacheable();
+		IntStream.rangeClosed(1, 2 * RecentEvictions.MIN_KEYS)
+			.forEach((other) -> this.coordinator.loads("prices").onEviction(KEY + other, true));
+		this.millis.set(age);
+		this.coordinator.loads("users").onEviction(KEY, true);
+		reader.put(KEY, "new");
+		assertThat(this.target.get(KEY) != null).isEqualTo(age == 0);
+	}
+
+	@Test
+	void fillThroughAnotherCacheObjectIsNotBroadcast() {
+		FailingCommitTransactionManager.run(null, () -> {
+			assertThat(decorate(this.target).get(KEY)).isNull();
+			decorate(this.target).put(KEY, "loaded");
+		});
+		then(this.publisher).shouldHaveNoInteractions();
+	}
+
+	@Test
+	void fillThroughTwoManagersIsNotBroadcast() {
+		Cache outer = EvictionBroadcastingCache.of("outer", new TransactionAwareCacheDecorator(this.cache),
+				this.coordinator);
+		FailingCommitTransactionManager.run(null, () -> {
+			assertThat(outer.get(KEY)).isNull();
+			outer.put(KEY, "loaded");
+		});
+		assertThat(this.target.get(KEY)).isNotNull();
+		then(this.publisher).shouldHaveNoInteractions();
+	}
+
+	@Test
+	void missOfAKeyWithTheSameHashCodeDoesNotHideAnUpdate() {
+		FailingCommitTransactionManager.run(null, () -> {
+			assertThat(this.cache.get("Aa")).isNull();
+			this.cache.put("BB", "new");
+		});
+		then(this.publisher).should().add("prices", "sBB");
+	}
+
+	@Test
+	void keyIsSentAsItWasAtItsEviction() {
+		List<Integer> chunk = new ArrayList<>(List.of(1));
+		FailingCommitTransactionManager.run(null, () -> {
+			this.cache.evict(chunk);
+			chunk.clear();
+		});
+		then(this.publisher).should().add("prices", List.of("L", "i1"));
+	}
+
+	@Test
+	void suspendedCacheKeepsNoValueOfAnyLoader() {
+		CaffeineCache loading = new CaffeineCache("prices", Caffeine.newBuilder().build((key) -> "old"));
+		this.coordinator.loads("prices").suspend();
+		assertThat(decorate(loading).get(KEY, String.class)).isEqualTo("old");
+		assertThat(this.cache.get(KEY, () -> "old")).isEqualTo("old");
+		assertThat(loading.getNativeCache().asMap()).isEmpty();
+		assertThat(this.target.getNativeCache()).isEmpty();
+	}
+
+	@Test
+	void warmUpOmitsACacheWhoseEvictionCameBeforeItsNameWasKnown() {
+		CacheEvictionCoordinator starting = new CacheEvictionCoordinator(this.publisher, this.coordinator.evictor(),
+				new RecentEvictions(this.millis::get), this.meters, new GenericApplicationContext());
+		assertThat(starting.ignore("prices")).isTrue();
+		EvictionBroadcastingCache.of("manager", this.target, starting).put(KEY, "old");
+		assertThat(this.target.getNativeCache()).isEmpty();
+	}
+
+	@Test
+	void missOfAnEarlierTransactionDoesNotHideAnUpdate() {
+		FailingCommitTransactionManager.run(null, () -> assertThat(this.cache.get(KEY)).isNull());
+		FailingCommitTransactionManager.run(null, () -> this.cache.put(KEY, "new"));
+		then(this.publisher).should().add("prices", "i1");
 	}
 
 	@Test
@@ -250,7 +333,7 @@ class EvictionBroadcastingCacheTests {
 	@Test
 	void warmUpOmitsAKeyThatWasEvictedSinceTheApplicationBegan() {
 		CacheEvictionCoordinator starting = new CacheEvictionCoordinator(this.publisher, this.coordinator.evictor(),
-				new GenericApplicationContext());
+				new RecentEvictions(this.millis::get), this.meters, new GenericApplicationContext());
 		starting.loads("prices").onEviction(KEY, true);
 		List.of(KEY, KEY + 1)
 			.forEach((key) -> EvictionBroadcastingCache.of("manager", this.target, starting).put(key, "old"));
@@ -418,8 +501,8 @@ class EvictionBroadcastingCacheTests {
 	private CacheEvictionCoordinator coordinator() {
 		StaticListableBeanFactory beans = new StaticListableBeanFactory();
 		CacheEvictionCoordinator started = new CacheEvictionCoordinator(this.publisher,
-				new NonBlockingCacheEvictor((delay) -> Runnable::run, new ClusterEventTracing(beans), beans),
-				new GenericApplicationContext());
+				new NonBlockingCacheEvictor((delay) -> Runnable::run, new ClusterEventTracing(beans), this.meters),
+				new RecentEvictions(this.millis::get), this.meters, new GenericApplicationContext());
 		started.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
 		// A closed evictor works on the calling thread
 		started.evictor().close();

@@ -43,15 +43,27 @@ class EvictionHistoryTests {
 	}
 
 	@Test
-	void stateAndSummaryStayBoundedWhileInstancesComeAndGo() {
-		this.history.applyOwnAfter(batch(1, 0, 0), 0);
-		long hours = EvictionHistory.MAX_SOURCES + 100;
-		LongStream.range(2, hours).forEach((source) -> this.history.applyAfter(batch(source, 0, 0), source * HOUR));
-		long now = hours * HOUR;
-		assertThat(this.history.size()).isEqualTo(EvictionHistory.MAX_SOURCES);
-		assertThat(this.history.summary(now, now)).hasSize(EvictionHistory.OLDER_SOURCES);
-		assertThat(this.history.learn(batch(2, 1, now - 2 * HOUR), now)).as("a forgotten batch is missing").isFalse();
-		assertThat(this.history.latestOf(1, now).number()).as("the own number").isOne();
+	void idleSourcesExpireButAreNotMissedAgain() {
+		EvictionHistories histories = new EvictionHistories(0);
+		LongStream.range(0, 100).forEach((source) -> histories.settle(batch(source, 3, 0), source * HOUR));
+		long now = 100 * HOUR;
+		assertThat(histories.size()).isEqualTo(EvictionHistory.OLDER_SOURCES + 1);
+		assertThat(histories.summary(now, now)).hasSize(EvictionHistory.OLDER_SOURCES);
+		assertThat(histories.learn(batch(1, 3, 99 * HOUR), now)).as("an old report is missing").isFalse();
+		assertThat(histories.applyAfter(batch(1, 3, 99 * HOUR), now)).as("a source that continues has a gap").isFalse();
+		assertThat(histories.learn(batch(2, 4, 90 * HOUR), now)).as("a later eviction is missing").isTrue();
+	}
+
+	@Test
+	void thousandsOfCachesKeepTheirLatestSourceWithinTheLimit() {
+		EvictionHistories histories = new EvictionHistories(0);
+		for (int source = 0; source < 20; source++) {
+			for (int cache = 0; cache < 4000; cache++) {
+				histories.settle(new BatchReport("cache" + cache, source, 1, 0), source);
+			}
+			assertThat(histories.size()).isLessThanOrEqualTo(EvictionHistories.MAX_PAIRS);
+		}
+		assertThat(histories.summary(20, 20).subList(0, 4000)).extracting(BatchReport::source).containsOnly(19L);
 	}
 
 	@Test
@@ -83,7 +95,7 @@ class EvictionHistoryTests {
 		this.history.learn(batch(1, 2, 300), 1000);
 		this.history.learn(batch(1, 2, 0), 1000);
 		this.history.learn(batch(1, 1, 900), 1000);
-		assertThat(this.history.latestOf(1, 1000)).isEqualTo(batch(1, 2, 300));
+		assertThat(this.history.summary(1000, 1000)).containsExactly(batch(1, 2, 300));
 	}
 
 	@Test
@@ -93,13 +105,6 @@ class EvictionHistoryTests {
 		this.history.learn(batch(3, 0, 0), 1000);
 		this.history.markReported(batch(2, 1, 0), 1000);
 		assertThat(this.history.summary(1000, 1000)).containsExactly(batch(2, 1, 100), batch(1, 1, 500));
-	}
-
-	@Test
-	void fullHistoryStillNoticesThatARecentBatchIsMissing() {
-		LongStream.rangeClosed(0, EvictionHistory.MAX_SOURCES)
-			.forEach((source) -> this.history.applyAfter(batch(source, 0, 0), HOUR));
-		assertThat(this.history.learn(batch(-1, 1, 0), HOUR)).isTrue();
 	}
 
 	@Test

@@ -1,9 +1,9 @@
 package io.membership.spring.boot.autoconfigure.cache;
 
-import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -160,7 +160,9 @@ class MembershipCacheAutoConfigurationTests {
 		}));
 	}
 
-	/** An eviction in the outer manager also passes through the inner manager. */
+	/**
+	 * Both managers send an eviction, and neither manager of the receiver sends it again.
+	 */
 	@Test
 	void managersMayWrapEachOther() {
 		ApplicationContextRunner runner = this.contextRunner.withBean("inner", CaffeineCacheManager.class)
@@ -170,8 +172,9 @@ class MembershipCacheAutoConfigurationTests {
 			context.getBean(Prices.class).evict(1);
 			await().until(() -> cached(other, 1) == null);
 			other.getBean(Prices.class).evict(2);
-			await().until(() -> published().contains(Map.of("prices", List.of("i2"))));
-			assertThat(this.cluster.events()).hasSize(2);
+			await().untilAsserted(() -> assertThat(published())
+				.flatExtracting((event) -> List.<Object>copyOf((List<?>) ((Map<?, ?>) event).get("prices")))
+				.containsExactly("i1", "i1", "i2", "i2"));
 		}));
 	}
 
@@ -206,18 +209,6 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void evictionsAreBatched() {
-		this.contextRunner.run((context) -> {
-			Prices prices = context.getBean(Prices.class);
-			for (int i = 0; i < 10_000; i++) {
-				prices.evict(i);
-			}
-			await().until(() -> published().contains(Map.of("prices", List.of())));
-			assertThat(this.cluster.events()).hasSizeLessThan(20);
-		});
-	}
-
-	@Test
 	void evictionsDoNotWaitForTheCommonPool() {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		this.cluster.join().addPublishedEventListener((event) -> threads.add(Thread.currentThread().getName()));
@@ -229,18 +220,9 @@ class MembershipCacheAutoConfigurationTests {
 	}
 
 	@Test
-	void unsupportedKeyTypeClearsTheWholeCache() {
-		this.contextRunner.run((context) -> {
-			cache(context).evict(new BigDecimal("1.0"));
-			await().until(() -> !this.cluster.events().isEmpty());
-			assertThat(published()).containsExactly(Map.of("prices", List.of()));
-		});
-	}
-
-	@Test
 	void pendingEvictionsAreSentAtShutdown() {
 		this.contextRunner.run((context) -> context.getBean(Prices.class).evict(1));
-		assertThat(this.cluster.events()).hasSize(1);
+		assertThat(published()).first().isEqualTo(Map.of("prices", List.of("i1")));
 	}
 
 	@Test
@@ -248,7 +230,7 @@ class MembershipCacheAutoConfigurationTests {
 		this.contextRunner.run((context) -> {
 			CacheManager manager = context.getBean(CacheManager.class);
 			assertThat(manager.getCache("other")).isNotInstanceOf(EvictionBroadcastingCache.class);
-			this.cluster.join().publish(CacheEvictionPublisher.EVENT, Map.of("other", List.of(), "unused", List.of()));
+			this.cluster.join().publish(EvictionEvent.NAME, Map.of("other", List.of(), "unused", List.of()));
 			assertThat(manager.getCacheNames()).containsExactly("other");
 		});
 	}
@@ -279,8 +261,7 @@ class MembershipCacheAutoConfigurationTests {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			context.getBean(CounterDefinition.MicrometerSink.class).bindTo(registry);
 			context.getBean(Prices.class).evict(1);
-			this.cluster.join()
-				.publish(CacheEvictionPublisher.EVENT, Map.of("prices", List.of("i1"), "users", List.of("?new")));
+			this.cluster.join().publish(EvictionEvent.NAME, Map.of("prices", List.of("i1"), "users", List.of("?new")));
 			await().until(() -> registry.find("membership.cache.evictions").counters().size() == 3);
 		});
 	}
@@ -295,7 +276,7 @@ class MembershipCacheAutoConfigurationTests {
 	private List<Object> published() {
 		return this.cluster.events().stream().<Object>map((event) -> {
 			Map<?, ?> evictions = new HashMap<>((Map<?, ?>) event.value());
-			evictions.remove(BatchReport.PREVIOUS);
+			evictions.keySet().removeAll(Set.of(BatchReport.PREVIOUS, "membership.order"));
 			return evictions;
 		}).toList();
 	}

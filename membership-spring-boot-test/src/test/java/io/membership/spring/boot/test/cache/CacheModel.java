@@ -1,8 +1,10 @@
 package io.membership.spring.boot.test.cache;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +41,15 @@ final class CacheModel {
 	/** How long before its start an instance cannot tell an update from a later one. */
 	private static final long AGE_TOLERANCE_MILLIS = 1000;
 
+	/** How long before its join an instance may be sent evictions. */
+	private static final long REPLAY_MILLIS = 2500;
+
+	/**
+	 * The clears that a stream of evictions may cause, if it is not sent over a
+	 * connection.
+	 */
+	static final int ANY_NUMBER = 1000;
+
 	private final LongSupplier clock;
 
 	private final Map<List<Object>, Integer> database = new ConcurrentHashMap<>();
@@ -58,25 +70,62 @@ final class CacheModel {
 		this.instances.remove(instance);
 	}
 
+	/**
+	 * Records that the monotonic clock of an instance stops, by which it measures the age
+	 * of updates.
+	 */
+	void onSuspended(CachingInstance instance) {
+		this.instances.get(instance).suspendedAt = this.clock.getAsLong();
+	}
+
 	int version(String cache, int key) {
 		return this.database.getOrDefault(List.of(cache, key), 0);
 	}
 
-	void commit(CachingInstance writer, String cache, int key, boolean clearsCache) {
-		int version = this.database.merge(List.of(cache, key), 1, Integer::sum);
-		Update update = new Update(writer, cache, key, version, clearsCache, this.clock.getAsLong(),
+	/**
+	 * Updates a row.
+	 * @param clears how often the eviction may clear the cache of an instance that
+	 * receives it
+	 */
+	void commit(CachingInstance writer, String cache, int key, ToIntFunction<CachingInstance> clears) {
+		record(writer, cache, key, this.database.merge(List.of(cache, key), 1, Integer::sum), clears);
+	}
+
+	/** Records evictions of keys that no instance reads. */
+	void touch(CachingInstance writer, String cache, ToIntFunction<CachingInstance> clears) {
+		record(writer, cache, 0, 0, clears);
+	}
+
+	private void record(CachingInstance writer, String cache, int key, int version,
+			ToIntFunction<CachingInstance> clears) {
+		Update update = new Update(writer, cache, key, version, clears, this.clock.getAsLong(),
 				List.copyOf(this.instances.values()));
 		this.updates.add(update);
 		this.instances.get(writer).learn(update, update.time(), true);
 	}
 
+	/**
+	 * Returns whether two instances have been connected for long enough to count as
+	 * healthy.
+	 */
+	boolean isHealthy(CachingInstance writer, CachingInstance reader) {
+		Long since = this.instances.get(reader).connectedSince.get(writer);
+		return since != null && this.clock.getAsLong() - since >= BOUND_MILLIS;
+	}
+
 	void read(CachingInstance instance, String cache, int key, boolean isSlow) {
-		int required = this.instances.get(instance).required.getOrDefault(List.of(cache, key), 0);
+		int required = requiredVersion(instance, cache, key);
 		long time = this.clock.getAsLong();
 		instance.read(cache, key, isSlow, () -> version(cache, key),
 				(served) -> assertThat(served)
 					.as("Fresh: the version of %s/%d on %s at %d ms", cache, key, instance, time)
 					.isGreaterThanOrEqualTo(required));
+	}
+
+	private int requiredVersion(CachingInstance instance, String cache, int key) {
+		boolean isOrdered = instance.kind != CachingInstance.Kind.RELEASED;
+		return (isOrdered || !cache.equals(CachedService.DERIVED))
+				? this.instances.get(instance).required.getOrDefault(List.of(cache, key), 0) : 0;
 	}
 
 	/** Spreads the knowledge between connected instances, and checks both invariants. */
@@ -109,7 +158,7 @@ final class CacheModel {
 
 	private void checkCache(CachingInstance instance, Knowledge knowledge, String cache) {
 		for (int key = 0; key < KEYS; key++) {
-			int required = knowledge.required.getOrDefault(List.of(cache, key), 0);
+			int required = requiredVersion(instance, cache, key);
 			if (required > 0 && Objects.requireNonNullElse(instance.peek(cache, key), required) < required) {
 				// A read may bypass the entry while its eviction waits for a load
 				read(instance, cache, key, false);
@@ -120,8 +169,9 @@ final class CacheModel {
 		}
 		else if (knowledge.warmCaches.remove(cache)) {
 			long reasons = this.updates.stream()
-				.filter((update) -> update.cache().equals(cache) && mayClear(update, knowledge))
-				.count();
+				.filter((update) -> update.cache().equals(cache))
+				.mapToLong((update) -> allowedClears(update, instance, knowledge))
+				.sum();
 			assertThat(knowledge.clears.merge(cache, 1L, Long::sum))
 				.as("Warm: the clears of %s on %s at %d ms", cache, instance, this.clock.getAsLong())
 				.isLessThanOrEqualTo(reasons);
@@ -129,16 +179,22 @@ final class CacheModel {
 		}
 	}
 
-	private static boolean mayClear(Update update, Knowledge knowledge) {
-		if (update.time() < knowledge.startTime - AGE_TOLERANCE_MILLIS) {
-			// An instance that received the update late reports too low an age
-			return update.witnesses().stream().anyMatch((witness) -> !witness.receivedInTime.contains(update));
+	private static int allowedClears(Update update, CachingInstance instance, Knowledge knowledge) {
+		int clears = update.clears().applyAsInt(instance);
+		if (update.time() < knowledge.startTime - ((clears > 0) ? REPLAY_MILLIS : AGE_TOLERANCE_MILLIS)) {
+			// An instance that received the update late, or was suspended since, reports
+			// too low an age
+			return update.witnesses()
+				.stream()
+				.anyMatch((witness) -> !witness.receivedInTime.contains(update) || witness.suspendedAt >= update.time())
+						? 1 : 0;
 		}
-		return update.clearsCache() || !knowledge.receivedInTime.contains(update);
+		// A clear that overtakes an earlier eviction is repeated after it
+		return knowledge.receivedInTime.contains(update) ? clears : clears + 1;
 	}
 
-	private record Update(CachingInstance writer, String cache, int key, int version, boolean clearsCache, long time,
-			List<Knowledge> witnesses) {
+	private record Update(CachingInstance writer, String cache, int key, int version,
+			ToIntFunction<CachingInstance> clears, long time, List<Knowledge> witnesses) {
 	}
 
 	private static final class Knowledge {
@@ -147,15 +203,17 @@ final class CacheModel {
 
 		private final Map<CachingInstance, Long> connectedSince = new HashMap<>();
 
-		private final Map<Update, Long> knownSince = new HashMap<>();
+		private final IdentityHashMap<Update, Long> knownSince = new IdentityHashMap<>();
 
-		private final Set<Update> receivedInTime = new HashSet<>();
+		private final Set<Update> receivedInTime = Collections.newSetFromMap(new IdentityHashMap<>());
 
 		private final Map<List<Object>, Integer> required = new HashMap<>();
 
 		private final Set<String> warmCaches = new HashSet<>();
 
 		private final Map<String, Long> clears = new HashMap<>();
+
+		private long suspendedAt = Long.MIN_VALUE;
 
 		Knowledge(long startTime) {
 			this.startTime = startTime;

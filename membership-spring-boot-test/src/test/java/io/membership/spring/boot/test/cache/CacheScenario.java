@@ -1,24 +1,37 @@
 package io.membership.spring.boot.test.cache;
 
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.membership.EventRejectedException;
+import io.membership.spring.boot.test.cache.CachedService.Removal;
+import io.membership.spring.boot.test.cache.CachingInstance.Kind;
+import io.membership.test.Link;
 import io.membership.test.VirtualNetwork;
 
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
@@ -27,6 +40,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 final class CacheScenario implements AutoCloseable {
 
 	private static final int STEPS = 40;
+
+	/** The cache keys of a row. The release can send only the first two. */
+	private static final List<IntFunction<Object>> KEY_TYPES = List.of((row) -> row,
+			(row) -> new SimpleKey("row", (long) row), (row) -> Arrays.asList(row, null),
+			(row) -> new RowId(DayOfWeek.MONDAY, List.of(BigDecimal.valueOf(row))), (row) -> "x".repeat(2000) + row);
 
 	private static final long CHECK_INTERVAL_MILLIS = 250;
 
@@ -37,6 +55,16 @@ final class CacheScenario implements AutoCloseable {
 	private final CacheModel model;
 
 	private final boolean isEncrypted;
+
+	private final int keyType;
+
+	/** The kinds of instance that this sequence starts. */
+	private final List<Kind> kinds;
+
+	/** The evictions of each stream, in the order in which they were made. */
+	private final List<List<Removal>> streams = new ArrayList<>();
+
+	private final Map<CachingInstance, List<Removal>> removals = new LinkedHashMap<>();
 
 	/** The caches that this sequence updates. The others must never be cleared. */
 	private final List<String> updatedCaches;
@@ -56,7 +84,11 @@ final class CacheScenario implements AutoCloseable {
 		this.network = new VirtualNetwork(seed);
 		this.model = new CacheModel(() -> this.network.elapsed().toMillis());
 		this.isEncrypted = this.random.nextBoolean();
-		this.updatedCaches = List.of(any(CachedService.CACHES), any(CachedService.CACHES));
+		this.updatedCaches = List.of(any(CachedService.LOADED_CACHES), any(CachedService.LOADED_CACHES));
+		this.keyType = this.random.nextInt(KEY_TYPES.size());
+		this.kinds = any(List.of(List.of(Kind.CONNECTED), List.of(Kind.CONNECTED, Kind.UDP_ONLY),
+				List.of(Kind.CONNECTED, Kind.RELEASED), List.of(Kind.CONNECTED, Kind.UDP_ONLY, Kind.RELEASED)));
+		note("keys of type " + this.keyType);
 	}
 
 	void run() {
@@ -72,11 +104,12 @@ final class CacheScenario implements AutoCloseable {
 		this.instances.forEach(CachingInstance::finishReads);
 		pass(0);
 		this.instances.forEach(CachingInstance::finishReads);
+		this.instances.forEach(this::checkOrder);
 	}
 
 	private void step() {
 		CachingInstance instance = anyAvailable();
-		switch (this.random.nextInt(20)) {
+		switch (this.random.nextInt(24)) {
 			case 0, 1, 2 -> fill(instance);
 			case 3, 4, 5, 6 -> update();
 			case 7, 8, 9 -> overtakeLoad(instance);
@@ -87,13 +120,15 @@ final class CacheScenario implements AutoCloseable {
 			case 15 -> pause(instance);
 			case 16 -> dropEvents(instance);
 			case 17 -> partition(instance);
+			case 18, 19, 20 -> updateDerived(instance);
+			case 21 -> streamEvictions(instance);
 			default -> heal();
 		}
 	}
 
 	private void fill(CachingInstance instance) {
 		note("fill " + instance);
-		for (String cache : this.updatedCaches) {
+		for (String cache : List.of(this.updatedCaches.get(0), this.updatedCaches.get(1), CachedService.DERIVED)) {
 			IntStream.range(0, CacheModel.KEYS).forEach((key) -> this.model.read(instance, cache, key, false));
 		}
 	}
@@ -124,11 +159,12 @@ final class CacheScenario implements AutoCloseable {
 			writer.finishReads();
 		}
 		Cache target = writer.cache(cache);
-		Runnable commit = () -> this.model.commit(writer, cache, key, kind.equals("clear") || kind.equals("burst"));
+		Runnable commit = () -> this.model.commit(writer, cache, key,
+				(reader) -> clearsOf(kind, cache, writer, reader));
 		if (kind.equals("transaction")) {
 			boolean isSlow = this.random.nextBoolean();
 			inTransaction(() -> {
-				target.evict(key);
+				target.evict(writer.keyOf(key));
 				this.model.read(writer, cache, key, isSlow);
 				commit.run();
 			});
@@ -139,7 +175,106 @@ final class CacheScenario implements AutoCloseable {
 			target.clear();
 		}
 		else {
-			IntStream.range(0, kind.equals("burst") ? 150 : 1).forEach((i) -> target.evict(key + 100 * i));
+			IntStream.range(0, kind.equals("burst") ? 150 : 1)
+				.forEach((i) -> target.evict(writer.keyOf(key + 100 * i)));
+		}
+	}
+
+	/**
+	 * Returns how often an update may clear the cache of an instance that receives it in
+	 * time.
+	 */
+	private int clearsOf(String kind, String cache, CachingInstance writer, CachingInstance reader) {
+		if (kind.equals("clear")) {
+			return 1;
+		}
+		if (kind.equals("burst") && cache.equals("sync")) {
+			// A slow load can block the eviction of too many keys
+			return CacheModel.ANY_NUMBER;
+		}
+		if (writer.equals(reader) || areConnected(writer, reader)) {
+			return 0;
+		}
+		boolean involvesRelease = writer.kind == Kind.RELEASED || reader.kind == Kind.RELEASED;
+		boolean isTooLarge = this.keyType == KEY_TYPES.size() - 1;
+		if (isTooLarge || (involvesRelease && this.keyType >= 2)) {
+			return kind.equals("burst") ? CacheModel.ANY_NUMBER : 1;
+		}
+		return (kind.equals("burst") && writer.kind == Kind.RELEASED) ? 1 : 0;
+	}
+
+	private static boolean areConnected(CachingInstance writer, CachingInstance reader) {
+		return writer.kind == Kind.CONNECTED && reader.kind == Kind.CONNECTED;
+	}
+
+	/** Only the current code keeps the order between two caches. */
+	private void updateDerived(CachingInstance writer) {
+		if (writer.kind != Kind.RELEASED) {
+			int key = this.random.nextInt(CacheModel.KEYS);
+			note("update the derived key " + key + " on " + writer);
+			List<String> caches = List.of(CachedService.SOURCE, CachedService.DERIVED);
+			caches.forEach((cache) -> this.model.commit(writer, cache, key,
+					(reader) -> clearsOf("evict", cache, writer, reader)));
+			caches.forEach((cache) -> writer.cache(cache).evict(writer.keyOf(key)));
+		}
+	}
+
+	/**
+	 * Evicts thousands of keys in one second, while packets overtake each other. A
+	 * healthy connection delivers exactly these, in order.
+	 */
+	private void streamEvictions(CachingInstance writer) {
+		if (writer.kind == Kind.RELEASED) {
+			return;
+		}
+		List<String> caches = CachedService.BUSY_CACHES.subList(0, any(List.of(1, 3, 17)));
+		int count = any(List.of(1000, 3000));
+		note("stream " + count + " evictions from " + caches.size() + " caches on " + writer);
+		caches.forEach((cache) -> this.model.touch(writer, cache,
+				(reader) -> areConnected(writer, reader) ? 0 : CacheModel.ANY_NUMBER));
+		List<CachingInstance> healthy = this.instances.stream()
+			.filter((reader) -> areConnected(writer, reader) && this.model.isHealthy(writer, reader))
+			.toList();
+		List<Removal> stream = IntStream.range(0, count)
+			.mapToObj((i) -> new Removal(any(caches), 10_000L * this.streams.size() + i))
+			.toList();
+		this.streams.add(stream);
+		this.network.links(Link.LAN.withReordering(0.3, Duration.ofMillis(30)));
+		for (int i = 0; i < count; i++) {
+			writer.cache(stream.get(i).cache()).evict(Objects.requireNonNull(stream.get(i).key()));
+			if ((i + 1) % (count / 20) == 0) {
+				pass(50);
+			}
+		}
+		pass(200);
+		this.network.links(Link.LAN);
+		healthy.forEach((reader) -> assertThat(removalsOf(reader, stream).equals(stream))
+			.as("Order: %s has the whole stream", reader)
+			.isTrue());
+		// Events have a rate limit
+		pass(5000);
+	}
+
+	private List<Removal> removalsOf(CachingInstance instance, List<Removal> stream) {
+		List<Removal> all = this.removals.computeIfAbsent(instance, (any) -> new ArrayList<>());
+		all.addAll(instance.takeRemovals());
+		return all.stream().filter(new HashSet<>(stream)::contains).toList();
+	}
+
+	/**
+	 * Checks that the last removals of all keys that an instance has got are in the order
+	 * of their stream.
+	 */
+	private void checkOrder(CachingInstance instance) {
+		for (List<Removal> stream : (instance.kind != Kind.RELEASED) ? this.streams : List.<List<Removal>>of()) {
+			Set<Removal> byLastRemoval = new LinkedHashSet<>();
+			for (Removal removal : removalsOf(instance, stream)) {
+				byLastRemoval.remove(removal);
+				byLastRemoval.add(removal);
+			}
+			assertThat(stream.stream().filter(byLastRemoval::contains).toList().equals(List.copyOf(byLastRemoval)))
+				.as("Order: the stream %d on %s", this.streams.indexOf(stream), instance)
+				.isTrue();
 		}
 	}
 
@@ -159,6 +294,9 @@ final class CacheScenario implements AutoCloseable {
 
 	/** Uses up the whole rate of events, while an update is made. */
 	private void streamEvents(CachingInstance publisher) {
+		if (publisher.kind == Kind.RELEASED) {
+			return;
+		}
 		note("stream events from " + publisher);
 		for (int i = 0; i < 80; i++) {
 			assertThatExceptionOfType(EventRejectedException.class)
@@ -175,8 +313,9 @@ final class CacheScenario implements AutoCloseable {
 		if (this.instances.size() == 4) {
 			stop(anyAvailable(), true);
 		}
-		CachingInstance instance = new CachingInstance(this.network, "app" + this.startCount++);
-		note("start " + instance);
+		CachingInstance instance = new CachingInstance(this.network, "app" + this.startCount++, any(this.kinds),
+				KEY_TYPES.get(this.keyType));
+		note("start " + instance + ", " + instance.kind);
 		if (!this.isolated.isEmpty()) {
 			applyPartition();
 		}
@@ -191,7 +330,7 @@ final class CacheScenario implements AutoCloseable {
 		instance.start(properties, () -> {
 			for (String cache : warmsUpEarly ? CachedService.CACHES : List.<String>of()) {
 				IntStream.rangeClosed(0, CacheModel.STABLE_KEY)
-					.forEach((key) -> instance.cache(cache).put(key, this.model.version(cache, key)));
+					.forEach((key) -> instance.cache(cache).put(instance.keyOf(key), this.model.version(cache, key)));
 			}
 			if (!this.instances.isEmpty() && this.random.nextBoolean()) {
 				update();
@@ -200,6 +339,9 @@ final class CacheScenario implements AutoCloseable {
 		});
 		this.unavailable.remove(instance);
 		this.instances.add(instance);
+		if (instance.kind != Kind.RELEASED) {
+			instance.computeDerivedAfterEachRemoval((key) -> this.model.version(CachedService.SOURCE, key));
+		}
 		CachedService.CACHES.forEach((cache) -> this.model.read(instance, cache, CacheModel.STABLE_KEY, false));
 		fill(instance);
 	}
@@ -210,8 +352,9 @@ final class CacheScenario implements AutoCloseable {
 			instance.finishReads();
 			this.instances.remove(instance);
 			this.model.remove(instance);
+			checkOrder(instance);
 			if (!isGraceful) {
-				instance.node().crash();
+				instance.crash();
 			}
 			instance.close();
 		}
@@ -222,6 +365,7 @@ final class CacheScenario implements AutoCloseable {
 		note((isSuspended ? "suspend " : "pause ") + instance);
 		if (isSuspended) {
 			instance.host.suspend();
+			this.model.onSuspended(instance);
 		}
 		else {
 			instance.host.freeze();
@@ -231,13 +375,16 @@ final class CacheScenario implements AutoCloseable {
 	}
 
 	private void dropEvents(CachingInstance instance) {
-		note("drop the events of " + instance);
-		instance.dropEventsDuring(() -> updateWithout(instance, 1000));
+		if (instance.kind != Kind.RELEASED) {
+			note("drop the events of " + instance);
+			instance.dropEventsDuring(() -> updateWithout(instance, 1000));
+		}
 	}
 
 	private void updateWithout(CachingInstance absent, long millis) {
 		this.unavailable.add(absent);
 		update();
+		updateDerived(anyAvailable());
 		pass(millis);
 		this.unavailable.remove(absent);
 	}
@@ -249,6 +396,7 @@ final class CacheScenario implements AutoCloseable {
 		applyPartition();
 		update();
 		update();
+		updateDerived(anyAvailable());
 		pass(outageMillis());
 	}
 
@@ -309,6 +457,9 @@ final class CacheScenario implements AutoCloseable {
 	@Override
 	public void close() {
 		this.instances.forEach(CachingInstance::close);
+	}
+
+	private record RowId(DayOfWeek day, List<BigDecimal> numbers) {
 	}
 
 }

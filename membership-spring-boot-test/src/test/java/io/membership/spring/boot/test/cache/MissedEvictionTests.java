@@ -26,7 +26,7 @@ import org.springframework.cache.Cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests single rules for missed evictions, which random sequences meet only rarely. */
+/** Tests single rules for missed events, which random sequences meet only rarely. */
 @ExtendWith(OutputCaptureExtension.class)
 class MissedEvictionTests {
 
@@ -44,6 +44,8 @@ class MissedEvictionTests {
 
 	@AfterEach
 	void close() {
+		// A node that has not finished its lookups would wait for them in real time
+		pass(1);
 		this.instances.forEach(CachingInstance::close);
 	}
 
@@ -98,6 +100,22 @@ class MissedEvictionTests {
 		publishBatchAfter(0);
 		pass(5);
 		assertThat(this.reader.peek("plain", 1)).isOne();
+	}
+
+	@Test
+	void evictionThatHasOvertakenAnotherIsRepeatedAfterIt() {
+		startReaderAndLoad();
+		for (long after : List.of(1L, 0L, 1L)) {
+			String cache = (after == 0) ? "plain" : "sync";
+			this.writer.node()
+				.publish("membership.cache",
+						Map.of(cache, List.of("i2"), "membership.previous",
+								List.of(1L, Map.of(cache, List.of(7L, 0L, 0L))), "membership.order",
+								List.of(1L, after, after + 1, false, List.of(0L))));
+			pass(1);
+		}
+		assertThat(this.reader.takeRemovals()).extracting(CachedService.Removal::cache)
+			.containsExactly("sync", "plain", "sync");
 	}
 
 	@Test
@@ -280,7 +298,7 @@ class MissedEvictionTests {
 	}
 
 	private CachingInstance create(String name) {
-		CachingInstance instance = new CachingInstance(this.network, name);
+		CachingInstance instance = new CachingInstance(this.network, name, CachingInstance.Kind.UDP_ONLY, (key) -> key);
 		this.instances.add(instance);
 		return instance;
 	}

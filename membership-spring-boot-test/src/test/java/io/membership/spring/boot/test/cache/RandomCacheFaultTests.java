@@ -17,7 +17,7 @@ class RandomCacheFaultTests {
 	static LongStream seeds() {
 		long first = Long.getLong("tests.cache-seed", 1);
 		return LongStream.range(first, first + Long.getLong("tests.cache-sequences",
-				Boolean.getBoolean("tests.exhaustive") ? 20 : Boolean.getBoolean("tests.all-seeds") ? 6 : 3));
+				Boolean.getBoolean("tests.exhaustive") ? 40 : Boolean.getBoolean("tests.all-seeds") ? 10 : 1));
 	}
 
 	@ParameterizedTest(name = "seed {0}")

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 import io.membership.InvalidPayloadException;
@@ -18,6 +19,7 @@ import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
 import io.membership.spring.boot.autoconfigure.MembershipOptionsCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipPayloadCustomizer;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHostConfigurer;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
@@ -90,7 +92,9 @@ public final class MembershipFactory {
 		builder.observers(this.beans.getBeanProvider(MembershipObserver.class).orderedStream().toList());
 		payload(settings.payload()).forEach(builder::payload);
 		try {
-			return builder.build();
+			Membership node = builder.build();
+			Objects.requireNonNull(NodeState.engine(node)).setHasNoCaches(true);
+			return node;
 		}
 		catch (InvalidPayloadException ex) {
 			throw invalidPayload(ex);

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal.trace;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,8 +8,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.membership.InvalidPayloadException;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.PublishedEvent;
 import io.micrometer.observation.Observation;
@@ -47,6 +50,8 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 	private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
 
 	private volatile Supplier<CapturedTraceContext> contextSupplier = () -> CapturedTraceContext.NONE;
+
+	private volatile Map.@Nullable Entry<CapturedTraceContext, TraceHeaders> latestBatchItem;
 
 	public ClusterEventTracing(BeanFactory beans) {
 		this.beans = beans;
@@ -95,34 +100,64 @@ public final class ClusterEventTracing implements SmartInitializingSingleton {
 		return () -> captured.execute(task);
 	}
 
-	/** Publishes an event in the caller's trace. */
+	/** Publishes an event as {@link Membership#publish} does, in the caller's trace. */
 	public void publish(Membership node, String name, Object value) {
-		publish(node, name, value, List.of());
-	}
-
-	/**
-	 * Publishes an event as {@link Membership#publish} does, and creates a span in each
-	 * of the given traces.
-	 * @param traceContexts the traces that caused the event. They are attached to the
-	 * event in order. Traces that do not fit in the packet are omitted.
-	 */
-	public void publish(Membership node, String name, Object value, List<CapturedTraceContext> traceContexts) {
 		if (!isEnabled()) {
 			node.publish(name, value);
 			return;
 		}
-		List<Observation> observations = new ArrayList<>();
-		List<Map<String, String>> traces = new ArrayList<>();
-		for (CapturedTraceContext traceContext : traceContexts.isEmpty() ? List.of(CapturedTraceContext.NONE)
-				: traceContexts) {
-			Map<String, String> headers = new TreeMap<>();
-			SenderContext<Map<String, String>> context = new SenderContext<>(
-					(carrier, key, text) -> headers.put(key, Objects.toString(text, "")));
-			context.setCarrier(headers);
-			traceContext.execute(() -> observations.add(start("membership.message.publish", name, context)));
-			traces.add(headers);
+		Map<String, String> headers = new TreeMap<>();
+		runObserved(List.of(startPublication(name, headers)),
+				() -> node.publish(name, withTraces(node, name, value, List.of(headers))));
+	}
+
+	private Observation startPublication(String name, Map<String, String> headers) {
+		SenderContext<Map<String, String>> context = new SenderContext<>(
+				(carrier, key, text) -> headers.put(key, Objects.toString(text, "")));
+		context.setCarrier(headers);
+		return start("membership.message.publish", name, context);
+	}
+
+	/**
+	 * Adds a span to the caller's trace for something that will be sent in a batch.
+	 * Consecutive calls within one span share the result.
+	 * @return the headers, or {@code null} if the caller is in no trace
+	 */
+	public @Nullable TraceHeaders traceBatchItem(String name) {
+		CapturedTraceContext context = captureContext();
+		if (CapturedTraceContext.NONE.equals(context)) {
+			return null;
 		}
-		runObserved(observations, () -> node.publish(name, withTraces(node, name, value, traces)));
+		Map.Entry<CapturedTraceContext, TraceHeaders> latest = this.latestBatchItem;
+		if (latest == null || !latest.getKey().equals(context)) {
+			Map<String, String> headers = new TreeMap<>();
+			startPublication(name, headers).stop();
+			latest = Map.entry(context, new TraceHeaders(headers, context.isSampled()));
+			this.latestBatchItem = latest;
+		}
+		return latest.getValue();
+	}
+
+	/**
+	 * Publishes a batch as an event, with as many of its items' traces as fit in the
+	 * packet.
+	 */
+	public static void publishBatch(Membership node, String name, Object value, Stream<TraceHeaders> traces) {
+		node.publish(name, withTraces(node, name, value, TraceHeaders.select(traces)));
+	}
+
+	/**
+	 * Handles a received batch within the traces of its items.
+	 * @param traces the result of {@link TraceHeaders#format} or
+	 * {@link TraceHeaders#textIn}
+	 */
+	public void processBatch(String name, MemberUri origin, String traces, Runnable handler) {
+		if (traces.isEmpty() || !isEnabled()) {
+			handler.run();
+			return;
+		}
+		process(new PublishedEvent(name, Map.of(TracedEventValue.KEY, traces), origin, Duration.ZERO),
+				(event) -> handler.run());
 	}
 
 	private static @Nullable Object withTraces(Membership node, String name, Object value,

@@ -28,7 +28,7 @@ record TracedEventValue(@Nullable Object value, List<Map<String, String>> traces
 
 	static final int MAX_TRACES = 8;
 
-	private static final String KEY = "membership.trace";
+	static final String KEY = "membership.trace";
 
 	/**
 	 * The name of the JSON property that carries the traces in a Spring Cloud Bus event.

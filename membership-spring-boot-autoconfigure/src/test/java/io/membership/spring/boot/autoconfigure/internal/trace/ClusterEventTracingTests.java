@@ -293,8 +293,8 @@ class ClusterEventTracingTests {
 		remote.get(0, () -> "old");
 		Lifecycle evictionSender = this.sender.getBean("membership.evictionMail", Lifecycle.class);
 		evictionSender.stop();
-		IntStream.range(10, 30).forEach((key) -> inManualSpan(key, false, () -> cache.evict(key)));
-		List<String> traces = List.of(inNewTrace(() -> IntStream.range(0, 10).forEach(cache::evict)),
+		IntStream.range(10, 18).forEach((key) -> inManualSpan(key, false, () -> cache.evict(key)));
+		List<String> traces = List.of(inNewTrace(() -> IntStream.range(0, 3).forEach(cache::evict)),
 				inManualSpan(2, true, () -> cache.evict(30)));
 		evictionSender.start();
 		traces.forEach((trace) -> assertThat(span(trace, "membership.cache process").getParentSpanId())

@@ -1,0 +1,28 @@
+package io.membership.spring.boot.autoconfigure.cache;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.springframework.cache.Cache;
+
+/**
+ * What this instance knows about the caches of all managers that have one name.
+ *
+ * @param isShared whether the application has obtained the native cache
+ */
+record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
+		AtomicBoolean isShared) {
+
+	static ClusteredCache create(RecentEvictions recent) {
+		CacheLoadTracker loads = new CacheLoadTracker(recent);
+		return new ClusteredCache(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new HandedOutCaches(),
+				new AtomicBoolean());
+	}
+
+	/**
+	 * Returns whether a removal may have to wait for a loader, or for another process.
+	 */
+	boolean mayBlock(Cache cache) {
+		return this.loads.hasRunLoader() || this.isShared.get() || !CacheInspector.isPlainLocalCache(cache);
+	}
+
+}

@@ -1,0 +1,52 @@
+package io.membership.spring.boot.test.cache;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the core and the auto-configuration of the latest release. Spring and the classes
+ * of the tests are shared with the current code.
+ */
+final class ReleasedStarterClassLoader extends URLClassLoader {
+
+	static final ReleasedStarterClassLoader INSTANCE = new ReleasedStarterClassLoader();
+
+	private ReleasedStarterClassLoader() {
+		super(new URL[] { jar("membership-core.jar"), jar("membership-spring-boot-autoconfigure.jar") },
+				ReleasedStarterClassLoader.class.getClassLoader());
+	}
+
+	private static URL jar(String name) {
+		try {
+			return Path.of("..", "compatibility", name).toRealPath().toUri().toURL();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	@Override
+	protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+		synchronized (getClassLoadingLock(name)) {
+			Class<?> loaded = findLoadedClass(name);
+			if (loaded != null) {
+				return loaded;
+			}
+			return (findResource(name.replace('.', '/') + ".class") != null) ? findClass(name)
+					: super.loadClass(name, resolve);
+		}
+	}
+
+	/** Spring reads the annotations of a configuration from its class file. */
+	@Override
+	public @Nullable URL getResource(String name) {
+		URL own = findResource(name);
+		return (own != null) ? own : super.getResource(name);
+	}
+
+}
