@@ -26,6 +26,8 @@
 		<hazelcast.version>5.7.0</hazelcast.version>
 		<jgroups.version>5.5.7.Final</jgroups.version>
 		<jmh.version>1.37</jmh.version>
+		<!-- The last line of Lettuce that runs on the Netty of ScaleCube -->
+		<lettuce.version>6.8.2.RELEASE</lettuce.version>
 		<pekko.version>1.7.0</pekko.version>
 		<scalecube.version>2.7.10</scalecube.version>
 		<!-- The versions that ScaleCube is built with, instead of those that Spring Boot manages -->
@@ -84,6 +86,12 @@
 			<groupId>com.hazelcast</groupId>
 			<artifactId>hazelcast</artifactId>
 			<version>${hazelcast.version}</version>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.lettuce</groupId>
+			<artifactId>lettuce-core</artifactId>
+			<version>${lettuce.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -1,168 +1,109 @@
 package io.membership.benchmark;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntConsumer;
-import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-import com.hazelcast.config.Config;
-import com.hazelcast.config.JoinConfig;
-import com.hazelcast.config.NearCacheConfig;
-import com.hazelcast.core.Hazelcast;
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.map.IMap;
-import com.hazelcast.map.impl.proxy.NearCachedMapProxyImpl;
-import io.membership.Membership;
-
-import org.springframework.cache.Cache;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.Assert;
 
 /**
- * Measures the time from an eviction on one instance until the entry is gone on another,
- * beside Hazelcast's near cache. All instances run in this process, so they share a
- * clock. Run it manually with {@code STAGES="build caches" benchmarks/measure}.
+ * Measures the time from an eviction on one instance until the entry is removed on
+ * another, beside Hazelcast's near cache and Redis' client-side caching. The products
+ * take turns in short rounds. All instances but the Redis server run in this process, so
+ * they share a clock. Run it manually with
+ * {@code STAGES="build caches" benchmarks/measure}.
  */
 public final class CacheEvictionBenchmark {
 
-	private static final Duration POLL_INTERVAL = Duration.ofNanos(50_000);
+	private static final int WARM_UP_ROUNDS = 5;
+
+	private static final int ROUNDS = 5;
+
+	private static final int SECONDS_PER_ROUND = 2;
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	/** The first key of the current round. Each key is used once. */
+	private volatile int firstKey;
+
+	private volatile AtomicLongArray removedAt = new AtomicLongArray(0);
+
+	private volatile CountDownLatch remaining = new CountDownLatch(0);
 
 	private CacheEvictionBenchmark() {
 	}
 
-	public static void main(String[] args) {
-		try (ConfigurableApplicationContext writer = CachingApplication.startClustered();
-				ConfigurableApplicationContext reader = CachingApplication
-					.startClustered(writer.getBean(Membership.class).myself().uri().toString())) {
-			List<CachePair> pairs = List.of(membership(writer, reader), hazelcast(true), hazelcast(false));
-			System.out.println("evictions\tproduct\tmedian, ms\t99th percentile, ms");
-			measure("warm-up", pairs, 500, Duration.ofMillis(10));
-			measure("stream", pairs, 1000, Duration.ofMillis(10));
-			measure("isolated", pairs, 100, Duration.ofMillis(600));
-		}
-		finally {
-			Hazelcast.shutdownAll();
+	public static void main(String[] args) throws IOException, InterruptedException {
+		new CacheEvictionBenchmark().run();
+	}
+
+	private void run() throws IOException, InterruptedException {
+		try (CachePair plain = new MembershipCachePair(false, this::onRemoved);
+				CachePair encrypted = new MembershipCachePair(true, this::onRemoved);
+				CachePair hazelcast = new HazelcastCachePair(this::onRemoved);
+				CachePair redis = new RedisCachePair(this::onRemoved)) {
+			List<CachePair> pairs = List.of(plain, encrypted, hazelcast, redis);
+			measure(pairs, 10_000, WARM_UP_ROUNDS);
+			System.out.println("product\tevictions per second\tmedian, ms\t99th percentile, ms");
+			for (int rate : List.of(100, 10_000)) {
+				measure(pairs, rate, ROUNDS).forEach((pair, millis) -> {
+					SampleDistribution sample = SampleDistribution.of(millis);
+					System.out.printf(Locale.ROOT, "%s\t%d\t%.3f\t%.2f%n", pair.product(), rate, sample.median(),
+							sample.percentile(99));
+				});
+			}
 		}
 	}
 
-	/** Evicts from the products alternately, without waiting for the effects. */
-	private static void measure(String name, List<CachePair> pairs, int evictions, Duration interval) {
-		long due = System.nanoTime() + interval.toNanos();
-		for (int i = 0; i < evictions; i++) {
+	private Map<CachePair, List<Double>> measure(List<CachePair> pairs, int perSecond, int rounds)
+			throws InterruptedException {
+		Map<CachePair, List<Double>> millis = new LinkedHashMap<>();
+		for (int round = 0; round < rounds; round++) {
 			for (CachePair pair : pairs) {
-				do {
-					poll(pairs);
-				}
-				while (due - System.nanoTime() > 0);
-				pair.evictNextKey();
-				due += interval.toNanos() / pairs.size();
+				millis.computeIfAbsent(pair, (any) -> new ArrayList<>()).addAll(runRound(pair, perSecond));
 			}
 		}
-		while (pairs.stream().anyMatch((pair) -> !pair.evictedAt.isEmpty())) {
-			Assert.state(System.nanoTime() - due < TIMEOUT.toNanos(), "An eviction had no effect");
-			poll(pairs);
-		}
-		for (CachePair pair : pairs) {
-			SampleDistribution sample = SampleDistribution.of(pair.millis);
-			System.out.printf(Locale.ROOT, "%s\t%s\t%.1f\t%.1f%n", name, pair.product, sample.median(),
-					sample.percentile(99));
-			pair.millis.clear();
-		}
+		return millis;
 	}
 
-	private static void poll(List<CachePair> pairs) {
-		// Polls, so that all products are observed in the same way
-		LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-		pairs.forEach(CachePair::recordEffects);
-	}
-
-	private static CachePair membership(ConfigurableApplicationContext writer, ConfigurableApplicationContext reader) {
-		Cache written = CachingApplication.cacheOf(writer);
-		Cache read = CachingApplication.cacheOf(reader);
-		return new CachePair("membership", (key) -> read.get(key, () -> key), written::evict,
-				(key) -> read.get(key) != null);
-	}
-
-	/**
-	 * The near cache holds the absence of a key, and a write invalidates that. Storing a
-	 * value beforehand would send a second invalidation for the same key.
-	 */
-	private static CachePair hazelcast(boolean isBatched) {
-		HazelcastInstance writer = startHazelcast(isBatched, List.of());
-		int port = writer.getCluster().getLocalMember().getAddress().getPort();
-		HazelcastInstance reader = startHazelcast(isBatched, List.of(CachingApplication.HOST + ":" + port));
-		IMap<Integer, Integer> written = writer.getMap(CachingApplication.CACHE);
-		NearCachedMapProxyImpl<?, ?> read = (NearCachedMapProxyImpl<?, ?>) reader.getMap(CachingApplication.CACHE);
-		return new CachePair(isBatched ? "Hazelcast" : "Hazelcast without batching", read::get,
-				(key) -> written.set(key, key), (key) -> read.getNearCache().get(key) != null);
-	}
-
-	/**
-	 * The second member owns no data, so that each invalidation takes one network hop.
-	 */
-	private static HazelcastInstance startHazelcast(boolean isBatched, List<String> seeds) {
-		Config config = new Config().setLiteMember(!seeds.isEmpty())
-			.setProperty("hazelcast.logging.type", "slf4j")
-			.setProperty("hazelcast.phone.home.enabled", "false")
-			.setProperty("hazelcast.socket.bind.any", "false")
-			.setProperty("hazelcast.wait.seconds.before.join", "0")
-			.setProperty("hazelcast.map.invalidation.batch.enabled", String.valueOf(isBatched));
-		config.getMapConfig(CachingApplication.CACHE).setNearCacheConfig(new NearCacheConfig());
-		config.getNetworkConfig().setPort(0).getInterfaces().setEnabled(true).addInterface(CachingApplication.HOST);
-		JoinConfig join = config.getNetworkConfig().getJoin();
-		join.getAutoDetectionConfig().setEnabled(false);
-		join.getMulticastConfig().setEnabled(false);
-		join.getTcpIpConfig().setEnabled(true).setMembers(seeds);
-		return Hazelcast.newHazelcastInstance(config);
-	}
-
-	/** Two instances of a product, of which one evicts what the other has cached. */
-	private static final class CachePair {
-
-		private final String product;
-
-		private final IntConsumer load;
-
-		private final IntConsumer evict;
-
-		private final IntPredicate isCached;
-
-		private final Map<Integer, Long> evictedAt = new HashMap<>();
-
-		private final List<Double> millis = new ArrayList<>();
-
-		private int nextKey;
-
-		CachePair(String product, IntConsumer load, IntConsumer evict, IntPredicate isCached) {
-			this.product = product;
-			this.load = load;
-			this.evict = evict;
-			this.isCached = isCached;
+	/** Evicts at a constant rate, without waiting for the effects. */
+	private List<Double> runRound(CachePair pair, int perSecond) throws InterruptedException {
+		int count = perSecond * SECONDS_PER_ROUND;
+		int first = this.firstKey + this.removedAt.length();
+		IntStream.range(first, first + count).forEach(pair::load);
+		Assert.state(IntStream.range(first, first + count).allMatch(pair::isCached),
+				() -> pair.product() + " has not cached the keys");
+		this.firstKey = first;
+		this.removedAt = new AtomicLongArray(count);
+		this.remaining = new CountDownLatch(count);
+		long[] evictedAt = new long[count];
+		long start = System.nanoTime();
+		for (int i = 0; i < count; i++) {
+			LockSupport.parkNanos(start + i * 1_000_000_000L / perSecond - System.nanoTime());
+			evictedAt[i] = System.nanoTime();
+			pair.evict(first + i);
 		}
+		Assert.state(this.remaining.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+				() -> pair.product() + " has lost an eviction");
+		Assert.state(!pair.isCached(first), () -> pair.product() + " has kept an entry");
+		return IntStream.range(0, count).mapToObj((i) -> (this.removedAt.get(i) - evictedAt[i]) / 1e6).toList();
+	}
 
-		void evictNextKey() {
-			int key = this.nextKey++;
-			this.load.accept(key);
-			Assert.state(this.isCached.test(key), () -> this.product + " has not cached the key");
-			this.evictedAt.put(key, System.nanoTime());
-			this.evict.accept(key);
+	private void onRemoved(int key) {
+		int index = key - this.firstKey;
+		if (index >= 0 && index < this.removedAt.length()
+				&& this.removedAt.compareAndSet(index, 0, System.nanoTime())) {
+			this.remaining.countDown();
 		}
-
-		void recordEffects() {
-			for (int key : List.copyOf(this.evictedAt.keySet())) {
-				if (!this.isCached.test(key)) {
-					this.millis.add((System.nanoTime() - this.evictedAt.remove(key)) / 1e6);
-				}
-			}
-		}
-
 	}
 
 }

@@ -1,5 +1,6 @@
 package io.membership.benchmark;
 
+import java.util.HashMap;
 import java.util.Map;
 
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
@@ -31,9 +32,10 @@ class CachingApplication {
 		return new AnnotationConfigApplicationContext(CachingApplication.class, CaffeineCacheManager.class);
 	}
 
-	static ConfigurableApplicationContext startClustered(String... seeds) {
-		Map<String, Object> properties = Map.of("membership.address", HOST, "membership.advertise.host", HOST,
-				"membership.port", 0, "membership.seeds", String.join(",", seeds), "membership.cache.evict", CACHE);
+	static ConfigurableApplicationContext startClustered(Map<String, Object> further) {
+		Map<String, Object> properties = new HashMap<>(Map.of("membership.address", HOST, "membership.advertise.host",
+				HOST, "membership.port", 0, "membership.cache.evict", CACHE));
+		properties.putAll(further);
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 		context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("benchmark", properties));
 		context.register(CachingApplication.class, CaffeineCacheManager.class, MembershipAutoConfiguration.class,
