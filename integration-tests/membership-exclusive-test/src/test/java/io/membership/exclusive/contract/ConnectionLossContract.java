@@ -20,6 +20,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
@@ -66,6 +67,18 @@ abstract class ConnectionLossContract extends DatabaseContract {
 	}
 
 	@Test
+	void directCallWhoseOnlyCommitIsLostFails() {
+		TestTransactions transactions = this.instance.jdbc();
+		assertThatRuntimeException().isThrownBy(() -> run((lease) -> transactions.writeAndAfterCheck(
+				() -> this.database.kill(Objects.requireNonNull(new JdbcTemplate(this.instance.dataSource())
+					.queryForObject(this.vendor.connectionId, Long.class))))));
+		// HikariCP does not recognize that an H2 connection is broken
+		this.instance.pool.getHikariPoolMXBean().softEvictConnections();
+		assertThat(this.instance.awaitEnd(this.lockName)).extracting(JobRun::outcome, JobRun::committed)
+			.containsExactly("failed", false);
+	}
+
+	@Test
 	void invalidStatementFailsTheRun() {
 		TestTransactions transactions = this.instance.jdbc();
 		assertThatExceptionOfType(BadSqlGrammarException.class).isThrownBy(() -> run((lease) -> transactions
@@ -86,10 +99,15 @@ abstract class ConnectionLossContract extends DatabaseContract {
 	}
 
 	private void assertInterrupted(Consumer<Lease> job) {
-		Throwable failure = catchThrowable(() -> run(job));
+		Throwable failure = catchThrowable(() -> run((lease) -> {
+			// A direct call without a commit would count as failed
+			this.instance.jdbc("unpooled", this.database.unpooled()).execute(() -> {
+			});
+			job.accept(lease);
+		}));
 		assertThat(this.instance.awaitEnd(this.lockName)).as("the run that ended with %s", failure)
-			.extracting(JobRun::outcome, JobRun::reason, JobRun::committed)
-			.containsExactly("interrupted", "no-connection", false);
+			.extracting(JobRun::outcome, JobRun::reason)
+			.containsExactly("interrupted", "no-connection");
 	}
 
 	private InterceptingConnectionPool pool(Source source) {

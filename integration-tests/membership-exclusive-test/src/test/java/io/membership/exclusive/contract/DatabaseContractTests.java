@@ -182,6 +182,15 @@ class DatabaseContractTests {
 
 		}
 
+		@Nested
+		class TimeLimit extends TimeLimitContract {
+
+			TimeLimit() {
+				super(databases());
+			}
+
+		}
+
 	}
 
 	abstract static class OnServerWithIdleLimit extends OnServer {

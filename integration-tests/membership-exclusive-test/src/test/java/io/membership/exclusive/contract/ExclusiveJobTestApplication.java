@@ -1,11 +1,15 @@
 package io.membership.exclusive.contract;
 
+import java.sql.SQLException;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.JdbcExclusiveWork;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.LockAcquisitionSwitch;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
@@ -94,6 +98,19 @@ final class ExclusiveJobTestApplication implements AutoCloseable {
 
 	void awaitHeartbeat() {
 		this.context.getBean(LockAcquisitionSwitch.class).setAllowed(true);
+	}
+
+	boolean hasHeartbeatFailed() {
+		return coordinator().session().failure() != null;
+	}
+
+	/** Returns the server's id of the connection that is reserved for the locks. */
+	long reservedConnectionId(DatabaseVendor vendor) throws SQLException {
+		return coordinator().storage().query(vendor.connectionId, (row, index) -> row.getLong(1)).get(0);
+	}
+
+	private LeaseCoordinator coordinator() {
+		return Objects.requireNonNull(this.context.getBean(JdbcExclusiveWork.class).coordinator());
 	}
 
 	/** Returns a helper that runs JDBC transactions on the application's data source. */

@@ -95,9 +95,11 @@ public @interface Exclusive {
 
 	/**
 	 * The longest time that a run may take, such as {@code 10m} or {@code PT10M}. After
-	 * that time, its thread is interrupted, it can no longer commit, and the lock is free
-	 * for later runs. The run is reported and is not repeated. A call within a run under
-	 * the same lock has that run's limit. The value may contain property placeholders.
+	 * that time, its thread is interrupted, its open transactions are rolled back, it can
+	 * no longer commit, and the lock is free for later runs. A transaction that always
+	 * needs longer therefore never commits. The run is reported and is not repeated. A
+	 * call within a run under the same lock has that run's limit. The value may contain
+	 * property placeholders.
 	 * @return the time limit, or an empty string for none
 	 */
 	String timeLimit() default "";

@@ -30,7 +30,8 @@ public interface ExclusiveWork {
 	 * <p>
 	 * An instance starts to compete for a lock when it first calls this method with the
 	 * lock's name. The instance that acquires the lock keeps it between runs. All
-	 * instances should therefore make the same calls, with a fixed set of names.
+	 * instances should therefore make the same calls, with a fixed set of names. For
+	 * other calls, use {@link #runAndRelease}.
 	 * <p>
 	 * If a {@code @Scheduled} method calls this method, the lock holder may invoke the
 	 * scheduled method an extra time. The extra invocation catches up a missed trigger
@@ -44,6 +45,28 @@ public interface ExclusiveWork {
 	 * transaction would commit only after the run has ended
 	 */
 	boolean run(String name, Consumer<Lease> job);
+
+	/**
+	 * Runs a job on this thread under a lock that is held only during the call. The job
+	 * runs on any instance, unless a run under that name is in progress. The name may be
+	 * computed, such as one for each tenant.
+	 * <p>
+	 * The run is fenced. It is not recorded or repeated, it has no meters, and it does
+	 * not take on the schedule of a {@code @Scheduled} method that makes the call. If the
+	 * application also uses the name with {@link Exclusive} or {@link #run}, this method
+	 * is the same as {@code run}.
+	 * @param name the name of the lock, up to 200 characters
+	 * @param job the code to run
+	 * @return whether the job ran
+	 * @throws LeaseLostException if the job tried to commit after the lock was lost
+	 * @throws IllegalStateException if called within a transaction
+	 * @throws org.springframework.dao.DataAccessException if the database is unavailable
+	 * @throws UnsupportedOperationException if an implementation outside this library
+	 * does not override the method
+	 */
+	default boolean runAndRelease(String name, Consumer<Lease> job) {
+		throw new UnsupportedOperationException(getClass().getName() + " does not support locks for a single call");
+	}
 
 	/**
 	 * Returns the current id of this process. Store the id with each task that the

@@ -7,6 +7,9 @@ import org.springframework.dao.ConcurrencyFailureException;
  * rolls the transaction back. The rollback cannot undo implicit commits, such as those of
  * {@code TRUNCATE} and other DDL statements on MySQL and MariaDB.
  * <p>
+ * It is also thrown for any exception of a run that has exceeded its
+ * {@linkplain Exclusive#timeLimit() time limit}. That exception is then the cause.
+ * <p>
  * This class does not extend {@code TransactionException}, because Spring would not roll
  * back after an exception of that type.
  */
@@ -22,6 +25,15 @@ public class LeaseLostException extends ConcurrencyFailureException {
 		super("The commit was refused, because this instance no longer holds the lock '" + lease.work() + "' (epoch "
 				+ lease.epoch()
 				+ "). Earlier commits of this run remain, including implicit commits by statements such as TRUNCATE.");
+	}
+
+	/**
+	 * Creates an exception for a run that has ended with another exception.
+	 * @param message says why the lease was lost
+	 * @param cause the exception that the run has thrown
+	 */
+	public LeaseLostException(String message, Throwable cause) {
+		super(message, cause);
 	}
 
 }

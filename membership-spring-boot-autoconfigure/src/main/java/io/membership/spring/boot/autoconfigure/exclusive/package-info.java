@@ -1,7 +1,64 @@
 /**
- * Auto-configuration and properties for single-instance jobs with database locks. The
- * implementation is in the layers below {@code
- * exclusive.internal}.
+ * Single-instance jobs with database locks. The implementation is in the layers below
+ * {@code exclusive.internal}.
+ *
+ * <h2>States</h2>
+ * <p>
+ * A process has a <em>session</em>, a row that its heartbeat renews every second. Another
+ * process ends the session if the renewals stop, and it never opens again. A lock's row
+ * names a session and an <em>epoch</em>, which grows with each acquisition. The lock is
+ * held while that session is open. It is <em>released</em> if the row names no session.
+ * <p>
+ * In memory, a {@code HeldLease} stands for one acquisition, and ends once. A
+ * {@code LocalLockState} has at most one lease and one run. A run is started, may commit,
+ * and ends with an outcome, which is stored before the lock is released. The heartbeat
+ * acquires the locks that are kept between runs. A call acquires a per-run lock itself,
+ * and the state of a computed name exists only during its calls.
+ * <p>
+ * A shutdown has three phases. The first refuses scheduled runs and hands over idle
+ * locks. The second also refuses other calls, unless their lock is per run. The third
+ * ends the session.
+ *
+ * <h2>Locks</h2>
+ * <p>
+ * All statements, except the fence within a job's transaction, auto-commit on one
+ * reserved connection. A paused process therefore holds no row lock there. Threads take
+ * turns on that connection, and the heartbeat passes all waiting calls. A whole heartbeat
+ * is one turn, and so is a call's attempt to acquire a lock. Only the thread that has the
+ * turn changes the snapshot of the tables, elects, or registers jobs.
+ * <p>
+ * A thread takes the turn before the monitor of a {@code LocalLockState}, and that before
+ * the monitor of an {@code ExclusiveJob}. It executes no statement while it holds either.
+ *
+ * <h2>Invariants</h2>
+ * <ul>
+ * <li>A fenced commit holds a shared lock on the lock's row in its epoch. An acquisition
+ * or a release waits for it, and a later commit finds no row.</li>
+ * <li>Every write checks its own precondition, so one that arrives late has no
+ * effect.</li>
+ * <li>A run starts only from a job state that no other holder can change any more. That
+ * is a state read under the lease, or one read with the released row that the acquisition
+ * has replaced.</li>
+ * <li>Every read that decides about a lease or a lost write is a locking read, which
+ * proxies send to the primary.</li>
+ * </ul>
+ *
+ * <h2>Races</h2>
+ * <ul>
+ * <li>Two processes acquire a lock: the update compares the epoch, so one of them fails.
+ * The same comparison makes it safe to acquire from an outdated snapshot.</li>
+ * <li>The reply to an acquisition is lost: the next read adopts the row. The heartbeat
+ * releases it if no call wants it.</li>
+ * <li>The reply to a commit is lost: the outcome is queued until the row is unlocked, and
+ * the stored record then says whether the run has committed.</li>
+ * <li>A former holder commits between a read and the takeover: the new holder reads
+ * again.</li>
+ * <li>A time limit passes during a commit: the commit is not canceled, because PostgreSQL
+ * could confirm it without its standby. For the same reason, a statement on the reserved
+ * connection that has reached its timeout counts as failed.</li>
+ * <li>A failover loses writes: each read is compared with the snapshot, which includes
+ * this process's acquisitions, and with its commits.</li>
+ * </ul>
  */
 @NullMarked
 package io.membership.spring.boot.autoconfigure.exclusive;

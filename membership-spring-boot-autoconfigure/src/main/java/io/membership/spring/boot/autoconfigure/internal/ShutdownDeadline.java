@@ -2,12 +2,15 @@ package io.membership.spring.boot.autoconfigure.internal;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
+import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -79,6 +83,16 @@ public final class ShutdownDeadline {
 		long elapsed = (this.beginNanos != null) ? this.nanoTime.getAsLong() - this.beginNanos : 0;
 		Duration remaining = this.timeout.get().minusNanos(elapsed);
 		return remaining.isNegative() ? Duration.ZERO : remaining;
+	}
+
+	/**
+	 * Returns whether a job's or a listener's thread is itself ending the application.
+	 * The shutdown must not wait for such a thread.
+	 */
+	public static boolean isWaitingForShutdown(@Nullable Thread thread) {
+		return thread != null && (Threads.cannotBeAwaited(thread) || Stream.of(thread.getStackTrace())
+			.anyMatch((frame) -> frame.getClassName().equals(AbstractApplicationContext.class.getName())
+					&& Set.of("close", "stop").contains(frame.getMethodName())));
 	}
 
 	public void track(Work work) {

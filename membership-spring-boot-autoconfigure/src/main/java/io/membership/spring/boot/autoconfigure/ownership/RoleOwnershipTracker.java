@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.ownership;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 import io.membership.Membership;
 import io.membership.Ownership;
@@ -210,14 +209,7 @@ final class RoleOwnershipTracker implements OwnershipListener {
 			}
 		});
 		return new ShutdownDeadline.Work(() -> "a listener of the role '" + this.name + "'",
-				() -> hasEnded.get() || isWaitingForShutdown(this.listenerThread), true);
-	}
-
-	/** A listener that ends the application waits for the shutdown in progress. */
-	private static boolean isWaitingForShutdown(@Nullable Thread listener) {
-		return listener != null && (Threads.cannotBeAwaited(listener) || Stream.of(listener.getStackTrace())
-			.anyMatch((frame) -> frame.getClassName().equals(AbstractApplicationContext.class.getName())
-					&& frame.getMethodName().equals("close")));
+				() -> hasEnded.get() || ShutdownDeadline.isWaitingForShutdown(this.listenerThread), true);
 	}
 
 	private void runLocked(Runnable task) {

@@ -197,7 +197,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			JdbcExclusiveWork work = context.getBean(JdbcExclusiveWork.class);
 			AtomicBoolean stopped = new AtomicBoolean();
 			work.run("payouts", (lease) -> {
-				work.stop(() -> stopped.set(true));
+				CompletableFuture.runAsync(() -> work.stop(() -> stopped.set(true))).join();
 				work.coordinator().awaitHeartbeat();
 				assertThat(lease.isValid()).isTrue();
 				assertThat(stopped).isFalse();

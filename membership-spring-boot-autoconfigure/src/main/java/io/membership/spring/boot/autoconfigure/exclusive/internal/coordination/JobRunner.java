@@ -15,11 +15,13 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RunRecorde
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.exclusive.Lease;
+import io.membership.spring.boot.exclusive.LeaseLostException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,9 @@ import org.springframework.dao.DataAccessResourceFailureException;
 public final class JobRunner {
 
 	private static final Logger logger = LoggerFactory.getLogger(JobRunner.class);
+
+	/** Stands for all computed names in observations, whose meters would never end. */
+	private static final String COMPUTED_NAME = "computed";
 
 	private final LeaseCoordinator coordinator;
 
@@ -70,8 +75,8 @@ public final class JobRunner {
 	 */
 	public <X extends Throwable> boolean run(LocalLockState lock, @Nullable JobCall call, @Nullable Duration timeLimit,
 			Body<? super ExclusiveRun, X> body) throws X {
-		ExclusiveRun run = lock.isPerRun() ? acquireAndBegin(lock, call) : requestAndBegin(lock, call);
 		try {
+			ExclusiveRun run = lock.isPerRun() ? acquireAndBegin(lock, call) : requestAndBegin(lock, call);
 			if (run != null && recordStart(lock, call, run)) {
 				executeRun(lock, call, run, timeLimit, body);
 				return true;
@@ -95,8 +100,8 @@ public final class JobRunner {
 	}
 
 	private @Nullable ExclusiveRun requestAndBegin(LocalLockState lock, @Nullable JobCall call) {
-		if (CurrentLease.get(Lease.class) != null
-				|| (call != null && call.job().needsLock(call, this.coordinator.holderLacks(lock, call.job())))) {
+		if (CurrentLease.get(Lease.class) != null || (call != null && isAccepted(lock, call)
+				&& call.job().needsLock(call, this.coordinator.holderLacks(lock, call.job())))) {
 			this.coordinator.claim(lock);
 		}
 		// One execution of a @Scheduled method may call the job several times. Only the
@@ -116,7 +121,7 @@ public final class JobRunner {
 		Lease outer = CurrentLease.get(Lease.class);
 		ExclusiveTablesSnapshot snapshot = this.coordinator.session().snapshot();
 		SessionRow holder = snapshot.holder(lock.name());
-		if (outer != null) {
+		if (outer != null && !lock.isTemporary()) {
 			lock.counter(RunRecorder.MISSED).increment();
 			logger.warn("An exclusive job called another @Exclusive method. The call was skipped, because the "
 					+ "called method's lock is not available: lock={} outerLock={}. Use the same lock name for both "
@@ -127,7 +132,7 @@ public final class JobRunner {
 				&& this.explainedLocks.add(lock.name())) {
 			logger
 				.warn("An exclusive call was skipped, because another instance keeps the lock between its runs: lock={} lockHeldBy={}. "
-						+ "That is correct if all instances make the same calls. Otherwise set @Exclusive(keepLock = false). Further such calls are not logged.",
+						+ "That is correct if all instances make the same calls. Otherwise set @Exclusive(keepLock = false), or call ExclusiveWork.runAndRelease. Further such calls are not logged.",
 						lock.name(), holder.uri());
 		}
 	}
@@ -179,39 +184,49 @@ public final class JobRunner {
 			logger.warn(
 					"A run of an exclusive job has exceeded its time limit, so it is interrupted and can no longer commit: lock={} timeLimit={}. {}",
 					lock.name(), timeLimit, HangingRunDetector.describe(thread));
-			endRun(lock, call, run, RunOutcome.TIME_LIMIT);
+			endRun(lock, call, run, RunOutcome.TIME_LIMIT, null);
+			run.transactions().abortAll();
 		});
 		try {
+			run.transactions().setTracked(timeLimit != null);
 			CurrentLease.set(run);
-			this.tracing.observeJob("exclusive", lock.name(), () -> body.run(run));
+			this.tracing.observeJob("exclusive", lock.isTemporary() ? COMPUTED_NAME : lock.name(), () -> body.run(run));
 			ExclusiveJob.PendingRun start = run.start();
 			lock.onRunReturned(run.wasFenced(), start != null && start.isRepeatedAfterCrash());
 		}
 		catch (Throwable ex) {
 			failure = ex;
+			if (run.hasExpired() && ex instanceof Exception) {
+				throw new LeaseLostException(
+						"The run under the lock '" + lock.name() + "' has exceeded its time limit of " + timeLimit
+								+ ", which @Exclusive(timeLimit = ...) sets. Only its earlier commits remain.",
+						ex);
+			}
 			throw ex;
 		}
 		finally {
 			boolean isInTime = limit.end();
 			RunOutcome outcome = run.end(failure);
 			if (isInTime) {
-				endRun(lock, call, run, outcome);
+				endRun(lock, call, run, outcome, failure);
 			}
 		}
 	}
 
-	private void endRun(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome outcome) {
+	private void endRun(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome outcome,
+			@Nullable Throwable failure) {
 		lock.setExecuting(false);
 		lock.hangDetector().stopWatching();
+		boolean isLost = run.heldLease().hasEnded();
 		boolean isFinished = false;
 		try {
-			isFinished = finish(lock, call, run, outcome);
+			isFinished = finish(lock, call, run, outcome, failure);
 		}
 		finally {
-			lock.counter(run.heldLease().hasEnded() ? "lost" : "run").increment();
+			lock.counter((isLost || (!isFinished && run.heldLease().hasEnded())) ? "lost" : "run").increment();
 			lock.endRun();
 			boolean isHandedOver = call != null && lock.handOverAfterRunOf(call.job());
-			if (isHandedOver || !isFinished || !this.coordinator.acceptsRuns()) {
+			if (isHandedOver || !isFinished || !this.coordinator.acceptsScheduledRuns()) {
 				this.coordinator.wake();
 			}
 			this.catchUps.submit(lock);
@@ -223,16 +238,25 @@ public final class JobRunner {
 	 * Further work, such as storing the outcome or releasing the lock, is left to the
 	 * background thread that renews the lease.
 	 */
-	private boolean finish(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome end) {
+	private boolean finish(LocalLockState lock, @Nullable JobCall call, ExclusiveRun run, RunOutcome end,
+			@Nullable Throwable failure) {
 		if (end.equals(RunOutcome.NO_CONNECTION) || run.hasExpired()) {
 			lock.backOff(this.lease);
 		}
 		ExclusiveJob.PendingRun start = run.start();
 		if (call == null || start == null) {
+			if (lock.isPerRun() && end.isInterrupted()) {
+				// The heartbeat releases the lock once no commit is in progress
+				run.heldLease().end();
+			}
 			return !end.isInterrupted();
 		}
-		RunRecord record = start.run().finish(end, this.clock.millis(), run.hasCommitted());
-		boolean isSaved = this.recorder.finish(lock, call.job(), record);
+		// The caller of an unscheduled run learns from the exception that nothing was
+		// done
+		RunOutcome outcome = (failure != null && start.run().trigger().cause().equals(RunTrigger.CALL)
+				&& !run.hasCommitted()) ? RunOutcome.failed(failure) : end;
+		RunRecord record = start.run().finish(outcome, this.clock.millis(), run.hasCommitted());
+		boolean isSaved = this.recorder.finish(lock, call.job(), record, end.isInterrupted());
 		if (record.isRepeatable() || run.hasExpired()) {
 			// Give up the lock, so that the retry must acquire the lock again. The reason
 			// is that the run's last commit may still be in progress if the database's
@@ -251,7 +275,7 @@ public final class JobRunner {
 			// but this call was skipped. Record the run as interrupted. Also record it as
 			// committed, so that the earlier calls are not repeated.
 			RunOutcome end = this.coordinator.acceptsScheduledRuns() ? RunOutcome.LEASE_LOST : RunOutcome.SHUTDOWN;
-			this.recorder.finish(lock, job, earlier.finish(end, this.clock.millis(), true));
+			this.recorder.finish(lock, job, earlier.finish(end, this.clock.millis(), true), true);
 			this.coordinator.wake();
 		}
 		if (job.schedule() == null) {

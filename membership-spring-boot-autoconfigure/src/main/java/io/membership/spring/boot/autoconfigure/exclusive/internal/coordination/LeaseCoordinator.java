@@ -3,11 +3,13 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,6 +34,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RunRecorde
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.StalledLockHolderDetector;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.UnservedJobMonitor;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
@@ -116,11 +119,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 
 	private volatile String uri = "";
 
-	private volatile boolean shuttingDown;
-
-	private volatile boolean draining;
-
-	private volatile boolean closed;
+	private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.RUNNING);
 
 	/**
 	 * Creates a coordinator, which does nothing until it is started.
@@ -144,17 +143,16 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 		this.storage = new LeaseStorage(dataSource, currentSettings);
 		this.runHistory = new RunHistoryStorage(this.storage, settings.historySize());
 		this.hints = new ClusterFailoverHints(node);
-		this.session = new LeaseSession(this.storage, this.hints, this.lease, clock, databaseClock,
-				() -> this.locks.stream().anyMatch(LocalLockState::isExecuting));
+		this.session = new LeaseSession(this.storage, this.hints, this.lease, clock, databaseClock, registry);
 		this.election = new LeaseElection(this.storage, this.session, this.hints, this.lease);
 		this.fence = new FencingCheck(this.storage, settings.commitTimeout(), this::awaitHeartbeat);
-		this.recorder = new RunRecorder(this.storage, this.runHistory, databaseClock,
+		this.recorder = new RunRecorder(this.storage, this.runHistory, this.session, databaseClock,
 				(lockName) -> recovery != null && recovery.hasRestartableTask(lockName));
 		this.jobSynchronizer = new JobTableSynchronizer(this.session, this.runHistory, this.recorder, registry,
 				scheduler, new JobRegistrar(application, this.session, this.runHistory),
 				new RenamedJobGuard(application, clock));
 		this.unservedJobs = new UnservedJobMonitor(application, this.session, registry, clock);
-		this.lostWrites = new LostWriteDetector(this.locks, clock, databaseClock);
+		this.lostWrites = new LostWriteDetector(registry, clock, databaseClock);
 		this.session.onRead(this.lostWrites::onRead);
 		PerRunLockAcquirer acquirer = new PerRunLockAcquirer(this, this.heartbeat, clock);
 		this.catchUps = new CatchUpScheduler(scheduler, this::acceptsScheduledRuns, acquirer::reserve);
@@ -181,44 +179,49 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	}
 
 	private long runHeartbeat() {
-		boolean wasDraining = this.draining;
-		List<LocalLockState> all = List.copyOf(this.locks);
-		boolean wasIdle = !isRunningAny();
+		boolean wasShuttingDown = isShuttingDown();
+		boolean wasDrained = hasReached(Phase.DRAINING) && !isRunningAny();
 		try {
-			SessionProfile profile = this.hints.profile(offers(all), requestedLocks(all),
-					(this.recovery != null) ? this.recovery.lockName() : null);
-			this.uri = profile.uri();
-			this.session.renew(profile);
-			saveEndedRuns();
-			long nextHeartbeatMillis = this.election.elect(all);
-			this.jobSynchronizer.synchronize(all);
-			for (LocalLockState lock : all) {
-				this.monitor.check(lock, this.session.snapshot(), this.runHistory.isAvailable());
-				this.catchUps.submit(lock);
-			}
-			this.unservedJobs.check();
-			this.clockSkew.check(System.currentTimeMillis(), this.databaseClock.millis());
-			if (this.recovery != null) {
-				this.recovery.onHeartbeat(this);
-			}
-			this.session.onHeartbeatSucceeded();
-			return nextHeartbeatMillis;
+			this.session.expectRenewal();
+			return this.storage.turns().takeFirst(this::renewAndElect);
 		}
 		catch (Throwable ex) {
 			// Retry at once after the first failure, to replace a broken connection
 			return this.session.onHeartbeatFailed(ex) ? 0 : LeaseHeartbeat.PERIOD_MILLIS / 2;
 		}
 		finally {
-			if (wasDraining) {
+			if (wasShuttingDown) {
 				this.hints.withdraw();
-				if (wasIdle) {
-					this.drained.complete(null);
-				}
+			}
+			if (wasDrained) {
+				this.drained.complete(null);
 			}
 		}
 	}
 
-	private void saveEndedRuns() throws SQLException {
+	private long renewAndElect() throws SQLException {
+		List<LocalLockState> all = List.copyOf(this.locks);
+		SessionProfile profile = this.hints.profile(offers(all), requestedLocks(all),
+				(this.recovery != null) ? this.recovery.lockName() : null);
+		this.uri = profile.uri();
+		this.session.renew(profile);
+		saveEndedRuns();
+		long nextHeartbeatMillis = this.election.elect(all);
+		this.jobSynchronizer.synchronize(all);
+		for (LocalLockState lock : all) {
+			this.monitor.check(lock, this.session.snapshot(), this.runHistory.isAvailable());
+			this.catchUps.submit(lock);
+		}
+		this.unservedJobs.check();
+		this.clockSkew.check(System.currentTimeMillis(), this.databaseClock.millis());
+		if (this.recovery != null) {
+			this.recovery.onHeartbeat(this);
+		}
+		this.session.onHeartbeatSucceeded();
+		return nextHeartbeatMillis;
+	}
+
+	private boolean saveEndedRuns() throws SQLException {
 		boolean hasUnsaved = false;
 		for (LocalLockState lock : this.locks) {
 			hasUnsaved |= !lock.unsavedRuns().isEmpty();
@@ -227,11 +230,12 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 		if (hasUnsaved) {
 			this.session.read();
 		}
+		return hasUnsaved;
 	}
 
 	private void endSession() {
 		try {
-			saveEndedRuns();
+			this.storage.turns().takeFirst(this::saveEndedRuns);
 		}
 		catch (SQLException | RuntimeException ex) {
 			logger.warn("Failed to record the end of an exclusive job's run in the database. The run will later "
@@ -277,8 +281,8 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 			// Other processes would leave the free lock to a candidate
 			return acceptsRuns() && lock.isClaimed();
 		}
-		if (this.shuttingDown && lock.hasLoopToFinish()) {
-			return true;
+		if (isShuttingDown()) {
+			return lock.hasLoopToFinish() || (acceptsRuns() && (lock.isClaimedByCall() || isLastHolder(lock)));
 		}
 		if (!acceptsRuns() || !lock.isUsed() || lock.hasRunWithoutLease()) {
 			// Do not compete for the lock if this instance accepts no runs. Also do not
@@ -286,7 +290,21 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 			// hanging, and would then block every further run on this instance.
 			return false;
 		}
-		return !lock.isBackingOff() || this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
+		return !lock.isBackingOff() || hasNoRival(lock);
+	}
+
+	/**
+	 * The application's last calls still run here if no other instance needs the lock.
+	 * One that backs off is no candidate, but needs it for its schedule.
+	 */
+	private boolean isLastHolder(LocalLockState lock) {
+		return lock.currentLease() != null && hasNoRival(lock)
+				&& (lock.jobs().stream().allMatch((job) -> job.schedule() == null)
+						|| !this.session.snapshot().isRunning(this.application, this.session.id()));
+	}
+
+	private boolean hasNoRival(LocalLockState lock) {
+		return this.hints.candidates(lock.name(), this.session.snapshot(), this.session.id())
 			.stream()
 			.allMatch((other) -> other.id() == this.session.id());
 	}
@@ -296,7 +314,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	}
 
 	private static boolean isBusy(LocalLockState lock) {
-		return lock.isRunning() || lock.hasLoopToFinish();
+		return (lock.isRunning() || lock.hasLoopToFinish()) && !ShutdownDeadline.isWaitingForShutdown(lock.thread());
 	}
 
 	/** Returns the member URI of this process, as last written to the database. */
@@ -306,7 +324,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 
 	/** Returns whether new runs may begin. */
 	boolean acceptsRuns() {
-		return !this.draining && this.started.getAsBoolean() && this.allowed.getAsBoolean();
+		return !hasReached(Phase.DRAINING) && this.started.getAsBoolean() && this.allowed.getAsBoolean();
 	}
 
 	/**
@@ -314,7 +332,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	 * requests of a shutdown do.
 	 */
 	boolean acceptsPerRunCalls() {
-		return !this.closed && this.allowed.getAsBoolean();
+		return !hasReached(Phase.CLOSED) && this.allowed.getAsBoolean();
 	}
 
 	/**
@@ -322,12 +340,12 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	 * refused earlier than runs that application code calls directly.
 	 */
 	boolean acceptsScheduledRuns() {
-		return acceptsRuns() && !this.shuttingDown;
+		return acceptsRuns() && !isShuttingDown();
 	}
 
 	@Override
 	public boolean isShuttingDown() {
-		return this.shuttingDown;
+		return hasReached(Phase.SHUTTING_DOWN);
 	}
 
 	/**
@@ -338,8 +356,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	@Override
 	public boolean shouldStop(ExclusiveRun run) {
 		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
-		if (!this.shuttingDown || !this.runHistory.isAvailable()
-				|| snapshot.hasCandidateWithoutRunHistory(run.work())) {
+		if (!isShuttingDown() || !this.runHistory.isAvailable() || snapshot.hasCandidateWithoutRunHistory(run.work())) {
 			return false;
 		}
 		ExclusiveJob.PendingRun start = run.start();
@@ -421,6 +438,26 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 		}
 	}
 
+	/** Tries to acquire a per-run lock, and loads the state of its jobs. */
+	void acquireForCall(LocalLockState lock, @Nullable ExclusiveJob job) throws SQLException {
+		if (isShuttingDown()) {
+			this.hints.detachSessionFromMember();
+		}
+		this.storage.turns().take(() -> {
+			this.election.acquireForCall(lock);
+			this.jobSynchronizer.synchronize(lock, job);
+			return true;
+		});
+	}
+
+	void release(LocalLockState lock, HeldLease ended) throws SQLException {
+		this.storage.turns().take(() -> {
+			this.storage.release(lock.name(), ended.row());
+			this.session.onReleased(ended, !lock.isTemporary());
+			return true;
+		});
+	}
+
 	static boolean isPrepared(LocalLockState lock, @Nullable ExclusiveJob job) {
 		return lock.unsavedRuns().isEmpty() && (job == null || job.isUpToDate(lock.heldLease()));
 	}
@@ -463,11 +500,20 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	}
 
 	/**
-	 * Refuses new scheduled runs, and asks the runs in progress to stop
-	 * {@linkplain #shouldStop if the next lock holder can resume them}.
+	 * Refuses new scheduled runs, hands over idle locks, and asks the runs in progress to
+	 * stop {@linkplain #shouldStop if the next lock holder can resume them}.
 	 */
 	public void beginShutdown() {
-		this.shuttingDown = true;
+		enter(Phase.SHUTTING_DOWN);
+		wake();
+	}
+
+	private void enter(Phase next) {
+		this.phase.updateAndGet((current) -> Collections.max(List.of(current, next)));
+	}
+
+	private boolean hasReached(Phase other) {
+		return Objects.requireNonNull(this.phase.get()).compareTo(other) >= 0;
 	}
 
 	/**
@@ -475,8 +521,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 	 * @return a future that completes when all runs have ended
 	 */
 	public CompletableFuture<?> drain() {
-		beginShutdown();
-		this.draining = true;
+		enter(Phase.DRAINING);
 		boolean isIdle = !isRunningAny();
 		if (!isIdle || this.locks.stream().anyMatch(LocalLockState::isPerRun)) {
 			this.hints.detachSessionFromMember();
@@ -495,14 +540,26 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 
 	/** Ends the session. Runs that are still in progress can no longer commit. */
 	public void close() {
-		beginShutdown();
-		this.draining = true;
-		this.closed = true;
+		enter(Phase.CLOSED);
 		this.runner.close();
 		this.locks.forEach(LocalLockState::endLease);
 		this.heartbeat.stop(TIMEOUT_MILLIS);
 		this.hints.withdraw();
 		this.drained.complete(null);
+	}
+
+	private enum Phase {
+
+		RUNNING,
+
+		/** No scheduled run begins. */
+		SHUTTING_DOWN,
+
+		/** Only an unscheduled call with a per-run lock begins a run. */
+		DRAINING,
+
+		CLOSED
+
 	}
 
 }

@@ -3,8 +3,11 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
@@ -12,6 +15,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.job.StalledLoc
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.CronSchedule;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
@@ -79,7 +83,7 @@ public final class LeaseElection {
 		ExclusiveTablesSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
 		changed = false;
 		for (LocalLockState lock : locks) {
-			changed |= acquireIfFree(lock, snapshot);
+			changed |= acquireIfPreferred(lock, snapshot);
 		}
 		snapshot = changed ? this.session.read() : snapshot;
 		changed = false;
@@ -87,10 +91,69 @@ public final class LeaseElection {
 			changed |= keepOrRelease(lock, snapshot);
 			lock.markProcessed();
 		}
-		if (changed) {
+		if (releaseUnused(locks, snapshot) || changed) {
 			this.session.read();
 		}
 		return this.nextHeartbeatMillis;
+	}
+
+	/**
+	 * Acquires a per-run lock if it is free, and leaves the current state of its jobs in
+	 * the snapshot. The statements touch no row of another lock.
+	 */
+	void acquireForCall(LocalLockState lock) throws SQLException {
+		// If a free lock still has its epoch, no job has run since it was read. The
+		// snapshot
+		// lacks the free locks that were not known at its time.
+		if (!lock.isProcessed() || !isReleased(lock) || !acquire(lock, this.session.snapshot())) {
+			Set<String> jobKeys = lock.jobKeys(this.session.snapshot());
+			LockRow known = this.session.snapshot().locks().get(lock.name());
+			ExclusiveTablesSnapshot snapshot = this.session.readLock(lock.name(), jobKeys);
+			if (mayHaveRunUnknownJob(lock, known)) {
+				snapshot = this.session.read();
+			}
+			// A holder that has not released the lock can commit until it is replaced
+			boolean isFinal = isReleased(lock);
+			if (snapshot.holder(lock.name()) == null && acquire(lock, snapshot) && !isFinal) {
+				this.session.readLock(lock.name(), jobKeys);
+			}
+		}
+		keepOrRelease(lock, this.session.snapshot());
+	}
+
+	/**
+	 * A job that is not in the snapshot yet may be a renamed cron job, whose trigger time
+	 * must not run again. Only then does a call need all tables.
+	 */
+	private boolean mayHaveRunUnknownJob(LocalLockState lock, @Nullable LockRow known) {
+		// A holder may not have started its run when its row was read
+		long knownEpoch = (known != null) ? known.epoch() - ((known.session() != 0) ? 1 : 0) : 0;
+		ExclusiveTablesSnapshot snapshot = this.session.snapshot();
+		LockRow row = snapshot.locks().get(lock.name());
+		return row != null && row.session() == 0 && row.epoch() > knownEpoch
+				&& lock.jobs().stream().anyMatch((job) -> job.schedule() instanceof CronSchedule)
+				&& snapshot.latestRuns(lock.name()).noneMatch((run) -> run.epoch() > knownEpoch);
+	}
+
+	private boolean isReleased(LocalLockState lock) {
+		LockRow row = this.session.snapshot().locks().get(lock.name());
+		return row == null || row.session() == 0;
+	}
+
+	/** Releases the locks with computed names that their calls could not release. */
+	private boolean releaseUnused(Collection<LocalLockState> locks, ExclusiveTablesSnapshot snapshot)
+			throws SQLException {
+		Map<String, LockRow> unused = new HashMap<>(snapshot.locks());
+		locks.forEach((lock) -> unused.remove(lock.name()));
+		this.blockedByCommit.retainAll(locks.stream().map(LocalLockState::name).collect(Collectors.toSet()));
+		boolean changed = false;
+		for (Map.Entry<String, LockRow> lock : unused.entrySet()) {
+			if (lock.getValue().session() == this.session.id() && !this.storage.isRowLocked(lock.getKey())) {
+				this.storage.release(lock.getKey(), lock.getValue());
+				changed = true;
+			}
+		}
+		return changed;
 	}
 
 	private boolean endIfExpired(SessionRow other, ExclusiveTablesSnapshot snapshot) throws SQLException {
@@ -119,25 +182,36 @@ public final class LeaseElection {
 		return true;
 	}
 
-	private boolean acquireIfFree(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
+	private boolean acquireIfPreferred(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
 		String lockName = lock.name();
 		SessionRow preferred = (snapshot.holder(lockName) == null) ? nextHolder(lock, snapshot) : null;
 		if (preferred == null) {
 			this.blockedByCommit.remove(lockName);
 			return false;
 		}
+		if (preferred.id() == this.session.id() && acquire(lock, snapshot)) {
+			return true;
+		}
+		this.nextHeartbeatMillis = Math.min(this.nextHeartbeatMillis, VACANT_INTERVAL_MILLIS);
+		return false;
+	}
+
+	/** Tries to acquire a free lock, and returns whether it has. */
+	private boolean acquire(LocalLockState lock, ExclusiveTablesSnapshot snapshot) throws SQLException {
+		String lockName = lock.name();
 		LockRow row = snapshot.locks().get(lockName);
-		if (preferred.id() != this.session.id() || (row != null && checkRowLock(lockName))) {
-			this.nextHeartbeatMillis = Math.min(this.nextHeartbeatMillis, VACANT_INTERVAL_MILLIS);
+		// A release has waited for its holder's commits
+		if (row != null && row.session() != 0 && checkRowLock(lockName)) {
 			return false;
 		}
-		if (row == null) {
-			this.storage.addLock(lockName);
-			row = new LockRow(0, 0, 0, NEW);
+		this.blockedByCommit.remove(lockName);
+		LockRow next = new LockRow(Math.max((row != null) ? row.epoch() : 0, lock.lostEpoch()) + 1, this.session.id(),
+				this.session.now(), (row != null) ? reason(row, snapshot) : NEW);
+		boolean isAcquired = this.storage.acquire(lockName, row, next);
+		if (isAcquired) {
+			this.session.onAcquired(lockName, next);
 		}
-		this.storage.acquire(lockName, row, Math.max(row.epoch(), lock.lostEpoch()) + 1, this.session.id(),
-				reason(row, snapshot));
-		return true;
+		return isAcquired;
 	}
 
 	private boolean checkRowLock(String lockName) throws SQLException {
@@ -178,7 +252,7 @@ public final class LeaseElection {
 		}
 		HeldLease heldLease = lock.heldLease();
 		if (heldLease == null || !heldLease.row().equals(row)) {
-			Level level = (lock.isPerRun() && row.reason().equals(RELEASED)) ? Level.DEBUG : Level.INFO;
+			Level level = (lock.isPerRun() && Set.of(NEW, RELEASED).contains(row.reason())) ? Level.DEBUG : Level.INFO;
 			heldLease = new HeldLease(lockName, row, this.session, level);
 			lock.hold(heldLease);
 			lock.counter(row.reason()).increment();
@@ -237,13 +311,13 @@ public final class LeaseElection {
 	/**
 	 * Returns the process that should acquire a free lock. If a process has asked for the
 	 * lock because it has a job waiting to run, that process is chosen. Otherwise, the
-	 * process that the cluster prefers is chosen. A per-run lock goes to whichever
-	 * process needs it first.
+	 * process that the cluster prefers is chosen. A call acquires a per-run lock itself,
+	 * unless it has had to claim it.
 	 */
 	private @Nullable SessionRow nextHolder(LocalLockState lock, ExclusiveTablesSnapshot snapshot) {
 		String lockName = lock.name();
 		if (lock.isPerRun()) {
-			return (lock.isWanted() || hasOrphan(lockName, snapshot)) ? snapshot.openSession(this.session.id()) : null;
+			return (lock.isClaimed() || hasOrphan(lockName, snapshot)) ? snapshot.openSession(this.session.id()) : null;
 		}
 		return claimants(lockName, snapshot).findFirst().orElse(preferred(lockName, snapshot));
 	}

@@ -24,8 +24,8 @@ import org.slf4j.event.Level;
 import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
- * Gets a lock for a single call, and releases it afterward. The heartbeat acquires the
- * lock and reads the state of its jobs, as for any other lock. Thread-safe.
+ * Gets a lock for a single call, and releases it afterward. The calling thread reads and
+ * acquires the lock, so its cost does not depend on other locks. Thread-safe.
  */
 final class PerRunLockAcquirer {
 
@@ -36,6 +36,8 @@ final class PerRunLockAcquirer {
 	 * for a connection.
 	 */
 	private static final long UNSCHEDULED_WAIT_MILLIS = 30_000;
+
+	private static final long SCHEDULED_WAIT_MILLIS = 5000;
 
 	private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -79,7 +81,7 @@ final class PerRunLockAcquirer {
 			return true;
 		}
 		boolean isScheduled = job != null && job.definition().schedule() != null;
-		if (!awaitHeartbeat(lock, isScheduled)) {
+		if (!tryToAcquire(lock, job, isScheduled)) {
 			return false;
 		}
 		long runs = countRuns(lock);
@@ -101,7 +103,7 @@ final class PerRunLockAcquirer {
 				this.coordinator.claim(lock);
 			}
 			LockSupport.parkNanos(RETRY_NANOS);
-			if (!awaitHeartbeat(lock, isScheduled) || countRuns(lock) != runs) {
+			if (!tryToAcquire(lock, job, isScheduled) || countRuns(lock) != runs) {
 				return false;
 			}
 		}
@@ -110,6 +112,7 @@ final class PerRunLockAcquirer {
 
 	/**
 	 * A holder that has outlived its lease will soon either renew it or lose the lock.
+	 * The runs under a computed name are not recorded, so its holder is running.
 	 */
 	private boolean isBusy(LocalLockState lock) {
 		LeaseSession session = this.coordinator.session();
@@ -117,7 +120,8 @@ final class PerRunLockAcquirer {
 		SessionRow holder = snapshot.holder(lock.name());
 		return lock.isRunning()
 				|| (holder != null && holder.id() != session.id() && snapshot.age(holder) < session.lease().toMillis()
-						&& (snapshot.isBusy(lock.name()) || snapshot.isHeldWithoutRunHistory(lock.name())));
+						&& (snapshot.isBusy(lock.name()) || snapshot.isHeldWithoutRunHistory(lock.name())
+								|| (lock.isTemporary() && !snapshot.isKept(lock.name()))));
 	}
 
 	private static boolean isReady(LocalLockState lock, @Nullable ExclusiveJob job) {
@@ -129,29 +133,43 @@ final class PerRunLockAcquirer {
 	}
 
 	/**
-	 * Nothing makes up for an unscheduled call, so it waits longer, and then fails
-	 * visibly.
+	 * Makes one attempt, and returns whether the database has answered. Nothing makes up
+	 * for an unscheduled call, so it waits longer, and then fails visibly.
 	 */
-	private boolean awaitHeartbeat(LocalLockState lock, boolean isScheduled) {
+	private boolean tryToAcquire(LocalLockState lock, @Nullable ExclusiveJob job, boolean isScheduled) {
 		LeaseSession session = this.coordinator.session();
-		if (isScheduled) {
-			if (session.problem() == null) {
-				this.coordinator.awaitHeartbeat();
-			}
-			return session.problem() == null;
+		if (isScheduled && session.problem() != null) {
+			return false;
 		}
-		long deadline = this.clock.millis() + UNSCHEDULED_WAIT_MILLIS;
-		this.heartbeat.awaitNext(UNSCHEDULED_WAIT_MILLIS);
-		if (session.problem() != null) {
-			// The next heartbeat replaces a broken connection
+		long deadline = this.clock.millis() + (isScheduled ? SCHEDULED_WAIT_MILLIS : UNSCHEDULED_WAIT_MILLIS);
+		String problem = attempt(lock, job);
+		// A heartbeat notices a broken connection, and the next one replaces it
+		for (int i = 0; i < 2 && problem != null; i++) {
 			this.heartbeat.awaitNext(deadline - this.clock.millis());
+			problem = attempt(lock, job);
 		}
-		String problem = session.problem();
-		if (problem != null) {
+		if (problem != null && !isScheduled) {
 			throw new DataAccessResourceFailureException("The lock '" + lock.name()
 					+ "' cannot be acquired, because the database is not available: " + problem);
 		}
-		return true;
+		return problem == null;
+	}
+
+	/** Returns why the database cannot be used, or {@code null} if it has answered. */
+	private @Nullable String attempt(LocalLockState lock, @Nullable ExclusiveJob job) {
+		LeaseSession session = this.coordinator.session();
+		String problem = session.problem();
+		if (problem != null || !session.isFresh()) {
+			return Objects.requireNonNullElse(problem, "The lease was not renewed in time");
+		}
+		try {
+			this.coordinator.acquireForCall(lock, job);
+			return null;
+		}
+		catch (SQLException ex) {
+			logger.debug("Could not acquire an exclusive lock: lock={}", lock.name(), ex);
+			return LeaseSession.describe(ex);
+		}
 	}
 
 	/**
@@ -159,15 +177,15 @@ final class PerRunLockAcquirer {
 	 * instance. If a scheduled caller may call again, the heartbeat releases it later.
 	 */
 	void release(LocalLockState lock) {
-		HeldLease lease = lock.heldLease();
-		if (lease == null || lease.hasEnded() || lock.isRunning()) {
+		HeldLease lease = lock.currentLease();
+		if (lease == null || lock.isRunning()) {
 			return;
 		}
 		lock.keepFor(0);
 		lock.endLeaseIfUnwanted();
 		try {
 			if (lease.hasEnded() && lock.unsavedRuns().isEmpty()) {
-				this.coordinator.storage().release(lock.name(), lease.row());
+				this.coordinator.release(lock, lease);
 			}
 		}
 		catch (SQLException ex) {

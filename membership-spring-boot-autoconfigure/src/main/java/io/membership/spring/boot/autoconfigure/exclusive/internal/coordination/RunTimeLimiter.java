@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Interrupts runs that exceed their time limit. It has its own thread, which starts with
- * the first limit, because the database can block the heartbeat. Thread-safe.
+ * the first limit, because the database can block the heartbeat. Each expiry gets a
+ * further thread, because it waits for the database too. Thread-safe.
  */
 final class RunTimeLimiter {
 
-	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1,
-			Threads.factory("membership-exclusive-time-limit"), new ThreadPoolExecutor.DiscardPolicy());
+	private static final String THREAD_NAME = "membership-exclusive-time-limit";
+
+	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Threads.factory(THREAD_NAME),
+			new ThreadPoolExecutor.DiscardPolicy());
 
 	RunTimeLimiter() {
 		this.timer.setRemoveOnCancelPolicy(true);
@@ -26,14 +29,13 @@ final class RunTimeLimiter {
 	/**
 	 * Limits the run on the current thread.
 	 * @param duration the limit, or {@code null} for none
-	 * @param onExpiry receives the thread just before it is interrupted, and must not
-	 * block
+	 * @param onExpiry receives the thread just before it is interrupted
 	 */
 	Limit start(@Nullable Duration duration, Consumer<Thread> onExpiry) {
 		Limit limit = new Limit();
 		if (duration != null) {
-			limit.timeout = this.timer.schedule(() -> limit.expire(onExpiry), duration.toMillis(),
-					TimeUnit.MILLISECONDS);
+			limit.timeout = this.timer.schedule(() -> Threads.create(THREAD_NAME, () -> limit.expire(onExpiry)).start(),
+					duration.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		return limit;
 	}

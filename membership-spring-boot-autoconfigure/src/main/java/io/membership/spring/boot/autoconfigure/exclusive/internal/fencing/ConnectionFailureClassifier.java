@@ -22,11 +22,12 @@ final class ConnectionFailureClassifier {
 	 * Matches the SQL states that indicate a connection failure:
 	 * <ul>
 	 * <li>Standard SQL: all states of class 08.</li>
-	 * <li>PostgreSQL: shutdown, termination, connection limit and idle timeout.</li>
+	 * <li>PostgreSQL: shutdown, termination, connection limit, and the timeouts of
+	 * sessions and transactions.</li>
 	 * <li>H2: closed or broken connection.</li>
 	 * </ul>
 	 */
-	private static final Pattern SQL_STATES = Pattern.compile("08...|57P0[123]|53300|25P03|90067|90098|90121");
+	private static final Pattern SQL_STATES = Pattern.compile("08...|57P0[1235]|53300|25P0[34]|90067|90098|90121");
 
 	private ConnectionFailureClassifier() {
 	}

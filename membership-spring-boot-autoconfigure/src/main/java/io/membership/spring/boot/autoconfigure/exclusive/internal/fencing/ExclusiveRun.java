@@ -32,6 +32,8 @@ public final class ExclusiveRun implements Lease {
 
 	private final Listener listener;
 
+	private final RunTransactions transactions;
+
 	private final @Nullable ExclusiveRun outer = onThisThread();
 
 	private final Instant startedAt = Instant.now();
@@ -65,6 +67,7 @@ public final class ExclusiveRun implements Lease {
 		this.start = start;
 		this.hasCronRow = hasCronRow;
 		this.listener = listener;
+		this.transactions = new RunTransactions(fence);
 	}
 
 	private static @Nullable ExclusiveRun onThisThread() {
@@ -135,6 +138,10 @@ public final class ExclusiveRun implements Lease {
 
 	public HeldLease heldLease() {
 		return this.heldLease;
+	}
+
+	public RunTransactions transactions() {
+		return this.transactions;
 	}
 
 	FencingCheck fence() {

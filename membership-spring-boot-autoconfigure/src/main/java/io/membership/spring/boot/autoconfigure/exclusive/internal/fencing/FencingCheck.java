@@ -7,11 +7,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSchemaInitializer;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.RunRowMapper;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SqlDialect;
@@ -67,6 +69,10 @@ public final class FencingCheck {
 
 	boolean hasUrl(String url) {
 		return this.storage.url().equals(url);
+	}
+
+	void killConnection(long mySqlId) throws SQLException {
+		this.storage.update("KILL " + mySqlId);
 	}
 
 	/**
@@ -151,7 +157,7 @@ public final class FencingCheck {
 		for (int retries = 0;; retries++) {
 			try {
 				return (!readsFirst || isEpochCurrent(run.heldLease()))
-						&& lockRow(run, this::executeOnDedicatedConnection);
+						&& lockRow(run, (template, values) -> executeOnDedicatedConnection(run, template, values));
 			}
 			catch (SQLException ex) {
 				if (retries == MAX_CHECK_RETRIES || !run.heldLease().canContinueRun()) {
@@ -167,12 +173,18 @@ public final class FencingCheck {
 	 * that this process still holds the lock. This method writes nothing.
 	 */
 	boolean isEpochCurrent(HeldLease lease) throws SQLException {
-		return executeOnDedicatedConnection("SELECT 1" + LeaseStorage.HELD_ROW, lease.key());
+		LockRow row = this.storage.readLock(lease.lockName(), Set.of()).locks().get(lease.lockName());
+		return row != null && row.epoch() == lease.epoch() && row.session() == lease.row().session();
 	}
 
-	private boolean executeOnDedicatedConnection(String template, List<Object> values) throws SQLException {
+	private boolean executeOnDedicatedConnection(ExclusiveRun run, String template, List<Object> values)
+			throws SQLException {
+		// A proxy could send that statement to a replica, because it is in no transaction
+		if (template.startsWith("SELECT")) {
+			return isEpochCurrent(run.heldLease());
+		}
 		return template.startsWith("UPDATE") ? this.storage.update(template, values.toArray())
-				: !this.storage.query(template, (row, index) -> index, values.toArray()).isEmpty();
+				: !this.storage.query(template + " FOR UPDATE", (row, index) -> index, values.toArray()).isEmpty();
 	}
 
 	private boolean lockRow(ExclusiveRun run, StatementExecutor executor) throws SQLException {

@@ -103,10 +103,41 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		return !(manager instanceof JtaTransactionManager);
 	}
 
+	/** Such a transaction could not commit, and nothing would end its row locks. */
+	@Override
+	public void beforeBegin(TransactionExecution transaction) {
+		for (ExclusiveRun run : ExclusiveRun.allOnThisThread()) {
+			if (run.hasExpired() && !transaction.isReadOnly()) {
+				throw new LeaseLostException(run);
+			}
+		}
+	}
+
+	@Override
+	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+		for (ExclusiveRun run : ExclusiveRun.allOnThisThread()) {
+			Connection connection = (failure == null && transaction.isNewTransaction()
+					&& run.transactions().isTracked()) ? connection() : null;
+			if (connection != null) {
+				run.transactions().add(transaction, connection);
+			}
+		}
+	}
+
+	@Override
+	public void beforeRollback(TransactionExecution transaction) {
+		stopTracking(transaction);
+	}
+
+	private static void stopTracking(TransactionExecution transaction) {
+		ExclusiveRun.allOnThisThread().forEach((run) -> run.transactions().remove(transaction));
+	}
+
 	@Override
 	public void beforeCommit(TransactionExecution transaction) {
 		List<ExclusiveRun> runs = ExclusiveRun.allOnThisThread();
 		if (runs.isEmpty() || !transaction.isNewTransaction() || transaction.isReadOnly()) {
+			stopTracking(transaction);
 			return;
 		}
 		PendingCommit commit = new PendingCommit();
@@ -129,6 +160,9 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 					"The commit was refused, because this instance could not verify that it still holds the "
 							+ "locks of these exclusive jobs: " + runs,
 					ex);
+		}
+		finally {
+			stopTracking(transaction);
 		}
 	}
 
@@ -225,6 +259,7 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	}
 
 	private void complete(TransactionExecution transaction, boolean committed, @Nullable Throwable failure) {
+		stopTracking(transaction);
 		PendingCommit commit = this.commits.remove(transaction);
 		if (commit != null && commit.idleLimit != null) {
 			commit.idleLimit.restore();

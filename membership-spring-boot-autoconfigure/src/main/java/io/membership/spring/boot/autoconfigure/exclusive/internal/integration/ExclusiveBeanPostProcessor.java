@@ -164,7 +164,7 @@ public final class ExclusiveBeanPostProcessor extends SkippableMethodPostProcess
 	private static void checkForExpression(Method method, ExclusiveMethod attributes) {
 		if (attributes.lockName().contains("#{")) {
 			String problem = "@Exclusive on " + method + " has the lock name '" + attributes.lockName()
-					+ "'. Expressions are not evaluated, so all calls share one lock. Use a fixed name, or pass a computed one to ExclusiveWork.run.";
+					+ "'. Expressions are not evaluated, so all calls share one lock. Use a fixed name, or pass a computed one to ExclusiveWork.runAndRelease.";
 			Assert.state(attributes.keepsLock(), problem);
 			log.warn("{}", problem);
 		}

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
 import java.util.List;
 import java.util.UUID;
 
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.RunTransactions;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.ModulithPublicationRecovery;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulingSupport;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSchemaInitializer;
@@ -30,6 +31,9 @@ public final class ExclusiveRuntimeHints implements RuntimeHintsRegistrar {
 				.registerTypeIfPresent(classLoader, "org.springframework." + manager,
 						(type) -> type.withMethod("getDataSource", List.of(), ExecutableMode.INVOKE));
 		}
+		RunTransactions.DRIVER_METHODS.forEach((connection, method) -> hints.reflection()
+			.registerTypeIfPresent(classLoader, connection,
+					(type) -> type.withMethod(method, List.of(), ExecutableMode.INVOKE)));
 		hints.reflection()
 			.registerTypeIfPresent(classLoader, ModulithPublicationRecovery.REPOSITORY,
 					(type) -> type.withMethod("markFailed", TypeReference.listOf(UUID.class), ExecutableMode.INVOKE));

@@ -138,6 +138,17 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		return run(lock, describeCall(name, callStack, "", "", InterruptedRunPolicy.DEFAULT), null, job::accept);
 	}
 
+	@Override
+	public boolean runAndRelease(String name, Consumer<Lease> job) {
+		LocalLockState lock = this.registry.beginCall(name);
+		try {
+			return lock.isTemporary() ? run(lock, null, null, job::accept) : run(name, job);
+		}
+		finally {
+			this.registry.endCall(lock);
+		}
+	}
+
 	/**
 	 * Describes a call of an exclusive job that comes from application code, not directly
 	 * from the scheduler.

@@ -34,6 +34,11 @@ public final class UnlockedExclusiveWork implements ExclusiveWork, LockAcquisiti
 		return call(name, job::accept);
 	}
 
+	@Override
+	public boolean runAndRelease(String name, Consumer<Lease> job) {
+		return run(name, job);
+	}
+
 	<X extends Throwable> boolean call(String name, JobRunner.Body<Lease, X> body) throws X {
 		if (!this.allowed) {
 			return false;

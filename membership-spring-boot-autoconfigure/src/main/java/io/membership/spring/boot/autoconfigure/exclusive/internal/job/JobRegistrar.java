@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives each job of this process its rows in the database, and stores the job's current
- * version there. Confined to the heartbeat thread.
+ * version there. The thread has the connection's turn.
  */
 public final class JobRegistrar {
 

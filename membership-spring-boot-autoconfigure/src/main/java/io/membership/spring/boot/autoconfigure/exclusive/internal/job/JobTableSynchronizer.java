@@ -3,11 +3,12 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.WeakHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps the exclusive jobs of this process in sync with the job tables in the database.
  * It has the {@link JobRegistrar} create their rows, and loads each job's stored state.
  * If a former lock holder has left a run unfinished, this class marks the run as
- * interrupted. It is called about once per second, after the lease has been renewed and
- * locks have been acquired or released.
+ * interrupted. It is called after locks have been acquired or released, by the thread
+ * that has the connection's turn.
  */
 public final class JobTableSynchronizer {
 
@@ -52,7 +53,10 @@ public final class JobTableSynchronizer {
 	 * the lease under which the runs were deleted. A lease represents one acquisition of
 	 * the lock. Old runs are deleted only once per lease.
 	 */
-	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new HashMap<>();
+	private final Map<LocalLockState, HeldLease> lastTrimmedLease = new WeakHashMap<>();
+
+	/** The definition with which each active job was last registered. */
+	private final Map<ExclusiveJob, JobDefinition> registered = new WeakHashMap<>();
 
 	public JobTableSynchronizer(LeaseSession session, RunHistoryStorage runHistory, RunRecorder recorder,
 			LockRegistry registry, SchedulerAccessor scheduler, JobRegistrar registrar, RenamedJobGuard renames) {
@@ -65,29 +69,48 @@ public final class JobTableSynchronizer {
 		this.registrar = registrar;
 	}
 
+	/** Loads the state of one lock's jobs for a call. A new job needs all tables. */
+	public void synchronize(LocalLockState lock, @Nullable ExclusiveJob called) throws SQLException {
+		if (called != null && !(isRegistered(called) && hasRow(called))) {
+			this.session.read();
+			synchronize(List.of(lock));
+		}
+		else {
+			updateAll(lock, closeRunsOfFormerHolders(lock, this.session.snapshot()) ? this.session.read()
+					: this.session.snapshot());
+		}
+	}
+
 	public void synchronize(Collection<LocalLockState> locks) throws SQLException {
 		boolean hasSchedulingStarted = this.scheduler.uptimeMillis() >= 0;
 		registerJobsSeenElsewhere(this.session.snapshot());
 		boolean changed = false;
 		Predicate<String> isScheduled = this.scheduler.scheduledMethods();
-		Map<ExclusiveJob, JobDefinition> registered = new HashMap<>();
 		for (LocalLockState lock : locks) {
 			List<ExclusiveJob> jobs = activeJobs(lock, isScheduled);
-			jobs.forEach((job) -> registered.put(job, job.definition()));
+			Map<ExclusiveJob, JobDefinition> definitions = jobs.stream()
+				.collect(Collectors.toMap((job) -> job, ExclusiveJob::definition));
+			lock.jobs().forEach(this.registered::remove);
 			changed |= this.registrar.register(lock, jobs, hasSchedulingStarted);
+			this.registered.putAll(definitions);
 			changed |= excuseUncalledTriggers(lock, jobs);
 			changed |= closeRunsOfFormerHolders(lock, this.session.snapshot());
 		}
 		ExclusiveTablesSnapshot snapshot = changed ? this.session.read() : this.session.snapshot();
-		for (LocalLockState lock : locks) {
-			for (ExclusiveJob job : lock.jobs()) {
-				// A job that was added or changed during this heartbeat waits for the
-				// next one
-				if (job.hasKey() && job.definition().equals(registered.get(job))) {
-					update(lock, job, snapshot);
-				}
-			}
-		}
+		locks.forEach((lock) -> updateAll(lock, snapshot));
+	}
+
+	private void updateAll(LocalLockState lock, ExclusiveTablesSnapshot snapshot) {
+		lock.jobs().stream().filter(this::isRegistered).forEach((job) -> update(lock, job, snapshot));
+	}
+
+	/** A job that was added or changed since its registration waits for the next one. */
+	private boolean isRegistered(ExclusiveJob job) {
+		return job.hasKey() && job.definition().equals(this.registered.get(job));
+	}
+
+	private boolean hasRow(ExclusiveJob job) {
+		return !this.runHistory.isAvailable() || this.session.snapshot().jobs().containsKey(job.key());
 	}
 
 	private static List<ExclusiveJob> activeJobs(LocalLockState lock, Predicate<String> isScheduled) {
@@ -122,7 +145,7 @@ public final class JobTableSynchronizer {
 	 */
 	private boolean closeRunsOfFormerHolders(LocalLockState lock, ExclusiveTablesSnapshot snapshot)
 			throws SQLException {
-		HeldLease lease = lease(lock);
+		HeldLease lease = lock.currentLease();
 		if (lease == null) {
 			return false;
 		}
@@ -140,11 +163,6 @@ public final class JobTableSynchronizer {
 		}
 		this.lastTrimmedLease.put(lock, lease);
 		return changed;
-	}
-
-	private static @Nullable HeldLease lease(LocalLockState lock) {
-		HeldLease lease = lock.heldLease();
-		return (lease != null && !lease.hasEnded()) ? lease : null;
 	}
 
 	private void update(LocalLockState lock, ExclusiveJob job, ExclusiveTablesSnapshot snapshot) {
@@ -167,7 +185,7 @@ public final class JobTableSynchronizer {
 		job.setOutdated(row != null && !Objects.equals(row.schedule(), definition.description().schedule()));
 		job.setPossibleVersions(this.renames.possibleVersions(lock, job, snapshot));
 		job.update(new StoredJobState(created, stored.requested(), lastDoneTriggerTime(lock, job, snapshot),
-				stored.last()), lease(lock), this.runHistory.isAvailable());
+				stored.last()), lock.currentLease(), this.runHistory.isAvailable());
 		if (snapshot.isHeldWithoutRunHistory(lock.name())) {
 			job.forgetUnverifiableTriggers();
 		}

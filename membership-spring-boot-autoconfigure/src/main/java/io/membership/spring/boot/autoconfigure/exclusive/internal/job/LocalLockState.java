@@ -12,11 +12,15 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
@@ -62,7 +66,10 @@ public final class LocalLockState {
 	/** Whether the lock is acquired for each run, instead of being kept between runs. */
 	private volatile boolean isPerRun;
 
-	/** The number of calls that are waiting for such a lock. */
+	/** Whether this state exists only during the calls with a computed name. */
+	private volatile boolean isTemporary;
+
+	/** The number of calls that are waiting for a per-run lock. */
 	private int waitingCalls;
 
 	private long freeUntil = Long.MIN_VALUE;
@@ -73,6 +80,9 @@ public final class LocalLockState {
 	 * The lease under which the current run began, or {@code null} if no job is running.
 	 */
 	private @Nullable HeldLease runningLease;
+
+	/** The thread of the current or the latest run. */
+	private volatile @Nullable Thread thread;
 
 	private boolean hasBackedOff;
 
@@ -111,6 +121,15 @@ public final class LocalLockState {
 		this.requestedUntil = this.backoffUntil;
 		this.claimedUntil = this.backoffUntil;
 		this.keepUntil = this.backoffUntil;
+	}
+
+	static LocalLockState temporary(String name, MonotonicClock clock) {
+		LocalLockState lock = new LocalLockState(name, clock);
+		lock.isTemporary = true;
+		lock.isPerRun = true;
+		// The warning about a lock's first run would appear for every call
+		lock.hasCheckedFencing = true;
+		return lock;
 	}
 
 	public static boolean isValidName(String name) {
@@ -196,6 +215,12 @@ public final class LocalLockState {
 		return this.jobs.values();
 	}
 
+	/** Returns the keys of this lock's jobs, here and in a read of the tables. */
+	public Set<String> jobKeys(ExclusiveTablesSnapshot snapshot) {
+		return Stream.concat(jobs().stream().map(ExclusiveJob::key), snapshot.jobs(this.name).stream().map(JobRow::key))
+			.collect(Collectors.toSet());
+	}
+
 	public Queue<RunRecord> unsavedRuns() {
 		return this.unsavedRuns;
 	}
@@ -216,7 +241,15 @@ public final class LocalLockState {
 		this.isPerRun = true;
 	}
 
-	/** Makes the heartbeat acquire and keep a per-run lock during an action. */
+	public boolean isTemporary() {
+		return this.isTemporary;
+	}
+
+	void markPermanent() {
+		this.isTemporary = false;
+	}
+
+	/** Keeps a per-run lock from being released during an action. */
 	public <T> @Nullable T whileWanted(Supplier<@Nullable T> action) {
 		synchronized (this) {
 			this.waitingCalls++;
@@ -231,7 +264,7 @@ public final class LocalLockState {
 		}
 	}
 
-	public synchronized boolean isWanted() {
+	private synchronized boolean isWanted() {
 		return this.waitingCalls > 0 || isClaimed();
 	}
 
@@ -245,6 +278,20 @@ public final class LocalLockState {
 		if (!isWanted()) {
 			handOverIfIdle();
 		}
+	}
+
+	/**
+	 * Gives up a per-run lock as its run ends, unless a call is waiting or expected.
+	 * @return the lease that has ended, or {@code null}
+	 */
+	synchronized @Nullable HeldLease endPerRunLease() {
+		HeldLease lease = currentLease();
+		if (!this.isPerRun || lease == null || lease != this.runningLease || isWanted()
+				|| jobs().stream().anyMatch(ExclusiveJob::isBetweenCalls)) {
+			return null;
+		}
+		lease.end();
+		return lease;
 	}
 
 	public synchronized void setFree(boolean isFree) {
@@ -269,6 +316,11 @@ public final class LocalLockState {
 	 */
 	public synchronized @Nullable HeldLease heldLease() {
 		return this.heldLease;
+	}
+
+	/** Returns this process's lease, unless it has ended. */
+	public synchronized @Nullable HeldLease currentLease() {
+		return (this.heldLease != null && !this.heldLease.hasEnded()) ? this.heldLease : null;
 	}
 
 	public synchronized boolean isHeld() {
@@ -366,6 +418,7 @@ public final class LocalLockState {
 		T run = (lease != null && isReady() && acceptsRuns.getAsBoolean()) ? starter.apply(lease) : null;
 		if (run != null) {
 			this.runningLease = lease;
+			this.thread = Thread.currentThread();
 		}
 		return run;
 	}
@@ -377,6 +430,10 @@ public final class LocalLockState {
 
 	public synchronized boolean isRunning() {
 		return this.runningLease != null;
+	}
+
+	public @Nullable Thread thread() {
+		return this.thread;
 	}
 
 	/** Whether a run is still in progress after its lease has ended. */
@@ -452,6 +509,13 @@ public final class LocalLockState {
 	/** Whether this process claims the lock for a job that the holder is not running. */
 	public synchronized boolean isClaimed() {
 		return (this.stallDetector.isHolderStalled() || this.clock.millis() < this.claimedUntil) && !isBackingOff();
+	}
+
+	/**
+	 * Whether a call has {@linkplain #claim claimed} the lock, and may not have begun.
+	 */
+	public synchronized boolean isClaimedByCall() {
+		return this.clock.millis() < Math.max(this.claimedUntil, this.keepUntil);
 	}
 
 	/**

@@ -1,28 +1,36 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
 
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registry of the database locks and exclusive jobs that this process uses.
  * Thread-safe.
  */
-public final class LockRegistry {
+public final class LockRegistry implements LeaseSession.Locks {
 
 	private final MonotonicClock clock;
 
 	private final DatabaseClock databaseClock;
 
 	private final Map<String, LocalLockState> locks = new ConcurrentSkipListMap<>();
+
+	/** The number of calls that use each lock with a computed name. */
+	private final Map<LocalLockState, Integer> calls = new HashMap<>();
 
 	private final List<Consumer<LocalLockState>> listeners = new CopyOnWriteArrayList<>();
 
@@ -44,12 +52,49 @@ public final class LockRegistry {
 	 */
 	LocalLockState observe(String name) {
 		LocalLockState known = this.locks.get(name);
-		if (known != null) {
+		if (known != null && !known.isTemporary()) {
 			return known;
 		}
-		LocalLockState lock = this.locks.computeIfAbsent(name, (key) -> new LocalLockState(key, this.clock));
+		LocalLockState lock = registerPermanently(name);
 		this.listeners.forEach((listener) -> listener.accept(lock));
 		return lock;
+	}
+
+	private synchronized LocalLockState registerPermanently(String name) {
+		LocalLockState lock = this.locks.computeIfAbsent(name, (key) -> new LocalLockState(key, this.clock));
+		lock.markPermanent();
+		return lock;
+	}
+
+	/**
+	 * Returns the state of a lock for one call. An unknown lock is registered only until
+	 * its last call has {@linkplain #endCall ended}.
+	 */
+	public synchronized LocalLockState beginCall(String name) {
+		LocalLockState lock = this.locks.computeIfAbsent(name, (key) -> LocalLockState.temporary(key, this.clock));
+		this.calls.merge(lock, 1, Integer::sum);
+		return lock;
+	}
+
+	public synchronized void endCall(LocalLockState lock) {
+		if (this.calls.computeIfPresent(lock, (key, count) -> (count > 1) ? count - 1 : null) == null
+				&& lock.isTemporary()) {
+			this.locks.remove(lock.name());
+		}
+	}
+
+	@Nullable LocalLockState find(String name) {
+		return this.locks.get(name);
+	}
+
+	@Override
+	public Set<String> names() {
+		return new HashSet<>(this.locks.keySet());
+	}
+
+	@Override
+	public boolean isAnyExecuting() {
+		return locks().stream().anyMatch(LocalLockState::isExecuting);
 	}
 
 	/**
@@ -77,10 +122,10 @@ public final class LockRegistry {
 		return this.locks.values();
 	}
 
-	/** Passes each existing and future lock to a listener, at least once. */
+	/** Passes each existing and future permanent lock to a listener, at least once. */
 	public void addListener(Consumer<LocalLockState> listener) {
 		this.listeners.add(listener);
-		locks().forEach(listener);
+		locks().stream().filter((lock) -> !lock.isTemporary()).forEach(listener);
 	}
 
 }

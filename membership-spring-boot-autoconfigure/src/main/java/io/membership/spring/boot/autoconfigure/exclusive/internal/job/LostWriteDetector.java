@@ -1,10 +1,10 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
 
 import java.time.Instant;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
@@ -32,7 +32,7 @@ public final class LostWriteDetector {
 
 	private static final Logger logger = LoggerFactory.getLogger(LostWriteDetector.class);
 
-	private final Collection<LocalLockState> locks;
+	private final LockRegistry locks;
 
 	private final MonotonicClock clock;
 
@@ -41,7 +41,7 @@ public final class LostWriteDetector {
 	/** The latest commit of this process for each job key. */
 	private final Map<String, Commit> commits = new ConcurrentHashMap<>();
 
-	public LostWriteDetector(Collection<LocalLockState> locks, MonotonicClock clock, DatabaseClock databaseClock) {
+	public LostWriteDetector(LockRegistry locks, MonotonicClock clock, DatabaseClock databaseClock) {
 		this.locks = locks;
 		this.clock = clock;
 		this.databaseClock = databaseClock;
@@ -51,25 +51,27 @@ public final class LostWriteDetector {
 		this.commits.put(run.job(), new Commit(lockName, run, this.clock.millis(), this.databaseClock.millis()));
 	}
 
-	/** Examines a read. Only the heartbeat thread calls this method. */
+	/** Examines a read. The thread has the connection's turn. */
 	public void onRead(LeaseSession.Read read) {
-		for (LocalLockState lock : this.locks) {
-			LockRow before = read.previous().locks().get(lock.name());
-			LockRow after = read.current().locks().get(lock.name());
-			boolean isEpochLost = before != null && isLost(before, after);
-			List<RunRecord> lostRuns = lostRuns(lock, read);
-			if (before != null && isEpochLost) {
-				lock.setLostEpoch(before.epoch());
-				logger
-					.warn("The database has lost an acquisition of an exclusive lock, probably in a failover to an asynchronous replica: "
-							+ "lock={} fencingTokenSeen={} fencingTokenStored={}. Two holders may have used the same fencing token. Use synchronous replication.",
-							lock.name(), before.epoch(), (after != null) ? after.epoch() : 0);
-			}
-			lostRuns.forEach((run) -> report(lock, run));
-			if (isEpochLost || !lostRuns.isEmpty()) {
-				lock.counter(LOST_WRITES).increment();
-				lock.endLease();
-			}
+		read.lockNames().stream().map(this.locks::find).filter(Objects::nonNull).forEach((lock) -> examine(lock, read));
+	}
+
+	private void examine(LocalLockState lock, LeaseSession.Read read) {
+		LockRow before = read.previous().locks().get(lock.name());
+		LockRow after = read.current().locks().get(lock.name());
+		boolean isEpochLost = before != null && isLost(before, after);
+		List<RunRecord> lostRuns = lostRuns(lock, read);
+		if (before != null && isEpochLost) {
+			lock.setLostEpoch(before.epoch());
+			logger
+				.warn("The database has lost an acquisition of an exclusive lock, in a failover to an asynchronous replica or because its row was deleted: "
+						+ "lock={} fencingTokenSeen={} fencingTokenStored={}. Two holders may have used the same fencing token. Use synchronous replication.",
+						lock.name(), before.epoch(), (after != null) ? after.epoch() : 0);
+		}
+		lostRuns.forEach((run) -> report(lock, run));
+		if (isEpochLost || !lostRuns.isEmpty()) {
+			lock.counter(LOST_WRITES).increment();
+			lock.endLease();
 		}
 	}
 
@@ -116,7 +118,7 @@ public final class LostWriteDetector {
 			job.onRunLost(run);
 		}
 		logger
-			.warn("The database has lost a run of an exclusive job or its last commits, probably in a failover to an asynchronous replica: "
+			.warn("The database has lost a run of an exclusive job or its last commits, in a failover to an asynchronous replica or because its rows were deleted: "
 					+ "lock={} job={} scheduledFor={} ranOn={}. The run is repeated only if that is safe. Check its work, and use synchronous replication.",
 					lock.name(), (job != null) ? job.definition().name() : run.job(),
 					Instant.ofEpochMilli(run.trigger().time()), run.holder());

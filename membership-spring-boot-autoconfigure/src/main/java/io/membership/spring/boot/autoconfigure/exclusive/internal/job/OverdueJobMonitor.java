@@ -1,9 +1,9 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
@@ -34,7 +34,7 @@ public final class OverdueJobMonitor {
 	/**
 	 * When each lock was last held by an instance that may have run its jobs unrecorded.
 	 */
-	private final Map<LocalLockState, Long> unknownAt = new HashMap<>();
+	private final Map<LocalLockState, Long> unknownAt = new WeakHashMap<>();
 
 	public OverdueJobMonitor(SchedulerAccessor scheduler, CatchUpScheduler catchUps, Duration overdueAfter) {
 		this.scheduler = scheduler;

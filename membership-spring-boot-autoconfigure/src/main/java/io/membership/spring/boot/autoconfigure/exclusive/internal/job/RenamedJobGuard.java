@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a trigger time from running twice under two names. If the application has run a
  * job that this process does not have, any job of that lock here may be its other
  * version. The tables cannot tell that from an added job, so the trigger time is skipped
- * and reported. Confined to the heartbeat thread.
+ * and reported. The thread has the connection's turn.
  */
 public final class RenamedJobGuard {
 

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
@@ -40,15 +41,18 @@ public final class RunRecorder {
 
 	private final RunHistoryStorage runHistory;
 
+	private final LeaseSession session;
+
 	private final DatabaseClock clock;
 
 	/** Tests whether a lock has an unfinished Spring Batch job that will be restarted. */
 	private final Predicate<String> hasRestartableTask;
 
-	public RunRecorder(LeaseStorage storage, RunHistoryStorage runHistory, DatabaseClock clock,
+	public RunRecorder(LeaseStorage storage, RunHistoryStorage runHistory, LeaseSession session, DatabaseClock clock,
 			Predicate<String> hasRestartableTask) {
 		this.storage = storage;
 		this.runHistory = runHistory;
+		this.session = session;
 		this.clock = clock;
 		this.hasRestartableTask = hasRestartableTask;
 	}
@@ -72,6 +76,10 @@ public final class RunRecorder {
 				// The start may have been stored despite the error, so the in-memory
 				// state may be outdated. Give up the lock. Acquiring it again reloads the
 				// state from the database.
+				if (run.trigger().cause().equals(RunTrigger.CALL)) {
+					// Otherwise the next holder would report an abandoned run
+					lock.unsavedRuns().add(run.finish(RunOutcome.failed(ex), this.clock.millis(), false));
+				}
 				lease.end();
 			}
 			logger
@@ -84,26 +92,36 @@ public final class RunRecorder {
 		if (start.lostTriggers() > 0) {
 			lock.counter(MISSED).add(start.lostTriggers());
 			logger.warn(
-					"An exclusive job has missed scheduled runs: lock={} job={} missed={} nextRun={}. No "
+					"An exclusive job has missed scheduled runs: lock={} job={} missed={} before={}. No "
 							+ "instance could run the job when those runs were due. They will not be made up.",
 					lock.name(), name, start.lostTriggers(), triggerTime);
 		}
-		boolean isRoutine = run.trigger().attempt() == 1 && !run.trigger().cause().equals(RunTrigger.REQUEST)
-				&& !(call.isCatchUp() && call.job().schedule() instanceof CronSchedule);
-		if (!isRoutine) {
-			logger.info(
-					"Starting an exclusive job outside its schedule: lock={} job={} cause={} scheduledFor={} attempt={}",
-					lock.name(), name, run.trigger().cause(), triggerTime, run.trigger().attempt());
+		String occasion = occasion(call, run.trigger());
+		if (occasion != null) {
+			logger.info("Starting {} of an exclusive job: lock={} job={} scheduledFor={} attempt={}", occasion,
+					lock.name(), name, triggerTime, run.trigger().attempt());
 		}
 		return true;
+	}
+
+	/** Names a run that is not routine. */
+	private static @Nullable String occasion(JobCall call, RunTrigger trigger) {
+		if (trigger.attempt() > 1) {
+			return "a repeated run";
+		}
+		if (trigger.cause().equals(RunTrigger.REQUEST)) {
+			return "a requested run";
+		}
+		return (call.isCatchUp() && call.job().schedule() instanceof CronSchedule) ? "a late run" : null;
 	}
 
 	/**
 	 * Stores the outcome of a run. If the run was interrupted or the update fails, this
 	 * method queues the outcome for {@link #flush}.
+	 * @param wasInterrupted whether the run was interrupted, even if it counts as failed
 	 * @return whether the outcome has been stored
 	 */
-	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run) {
+	public boolean finish(LocalLockState lock, ExclusiveJob job, RunRecord run, boolean wasInterrupted) {
 		// The next holder judges such a run by what the database has kept of it
 		if (job.isLost(run)) {
 			return false;
@@ -112,16 +130,40 @@ public final class RunRecorder {
 		// Never store the end of an interrupted run on this thread; queue it instead. The
 		// run's last commit may still be in progress in the database, and would block an
 		// update of the run's row.
-		if (!run.isInterrupted()) {
-			try {
-				save(lock, run);
-				return true;
-			}
-			catch (SQLException ex) {
-				logger.debug("Could not record the end of an exclusive job's run, will retry: lock={}", lock.name(),
-						ex);
-			}
+		if (wasInterrupted) {
+			lock.unsavedRuns().add(run);
+			return false;
 		}
+		try {
+			// Within one turn, the heartbeat cannot release the lock before the outcome
+			// is
+			// stored or queued
+			return this.storage.turns().take(() -> saveOrQueue(lock, run));
+		}
+		catch (SQLException ex) {
+			return queue(lock, run, ex);
+		}
+	}
+
+	private boolean saveOrQueue(LocalLockState lock, RunRecord run) {
+		try {
+			HeldLease released = this.runHistory.isAvailable() ? lock.endPerRunLease() : null;
+			save(lock, run, released);
+			if (lock.isPerRun()) {
+				this.session.onFinished(lock.name(), run);
+			}
+			if (released != null) {
+				this.session.onReleased(released, true);
+			}
+			return true;
+		}
+		catch (SQLException ex) {
+			return queue(lock, run, ex);
+		}
+	}
+
+	private static boolean queue(LocalLockState lock, RunRecord run, SQLException failure) {
+		logger.debug("Could not record the end of an exclusive job's run, will retry: lock={}", lock.name(), failure);
 		lock.unsavedRuns().add(run);
 		return false;
 	}
@@ -135,7 +177,7 @@ public final class RunRecorder {
 			return;
 		}
 		for (RunRecord run = lock.unsavedRuns().peek(); run != null; run = lock.unsavedRuns().peek()) {
-			save(lock, run);
+			save(lock, run, null);
 			lock.unsavedRuns().remove();
 		}
 	}
@@ -144,10 +186,11 @@ public final class RunRecorder {
 		// isRowLocked() selects the row with SKIP LOCKED, and returns true if it gets no
 		// row. It also gets no row if the row was deleted. The second condition therefore
 		// checks that the row exists.
-		return this.storage.isRowLocked(lock.name()) && this.storage.read().locks().containsKey(lock.name());
+		return this.storage.isRowLocked(lock.name())
+				&& this.storage.readLock(lock.name(), Set.of()).locks().containsKey(lock.name());
 	}
 
-	private void save(LocalLockState lock, RunRecord run) throws SQLException {
+	private void save(LocalLockState lock, RunRecord run, @Nullable HeldLease released) throws SQLException {
 		ExclusiveJob job = Objects.requireNonNull(lock.job(run.job()));
 		RunOutcome end = Objects.requireNonNull(run.end());
 		if (job.definition().hasCronRow() && run.trigger().cause().equals(RunTrigger.SCHEDULE) && !run.committed()
@@ -161,8 +204,8 @@ public final class RunRecorder {
 		}
 		// For an interrupted run, read from the database whether the run has committed. A
 		// commit may have succeeded even though its response was lost.
-		RunRecord stored = end.isInterrupted() ? latest(run.job()) : null;
-		this.runHistory.finish(run);
+		RunRecord stored = end.isInterrupted() ? latest(lock, run.job()) : null;
+		this.runHistory.finish(run, (released != null) ? released.key() : null);
 		if (stored != null && (stored.sequence() != run.sequence() || RunOutcome.HOLDER_GONE.equals(stored.end()))) {
 			logger.info(
 					"This instance lost the lock of an exclusive job before the run ended: lock={} job={} "
@@ -174,8 +217,8 @@ public final class RunRecorder {
 		}
 	}
 
-	private @Nullable RunRecord latest(String job) throws SQLException {
-		JobRow row = this.storage.read().jobs().get(job);
+	private @Nullable RunRecord latest(LocalLockState lock, String job) throws SQLException {
+		JobRow row = this.storage.readLock(lock.name(), Set.of(job)).jobs().get(job);
 		return (row != null) ? row.history().last() : null;
 	}
 

@@ -3,14 +3,18 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.membership.concurrent.Threads;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
@@ -29,7 +33,7 @@ import org.springframework.core.NestedExceptionUtils;
  * table. Renewing the row proves that the process is alive. A renewal also extends the
  * lease on all locks that the process holds. A background thread renews the session every
  * second, as part of a periodic database update called the <em>heartbeat</em>. Any thread
- * may read the state.
+ * may read the state, and the thread that has the connection's turn may change it.
  */
 public final class LeaseSession {
 
@@ -57,7 +61,7 @@ public final class LeaseSession {
 
 	private final DatabaseClock databaseClock;
 
-	private final BooleanSupplier jobExecuting;
+	private final Locks locks;
 
 	/**
 	 * Times out renewals on a separate thread, because the heartbeat thread may be
@@ -79,6 +83,9 @@ public final class LeaseSession {
 
 	private volatile ExclusiveTablesSnapshot snapshot = ExclusiveTablesSnapshot.EMPTY;
 
+	/** The latest snapshot in which this session was open, before the current one. */
+	private ExclusiveTablesSnapshot lastOpen = ExclusiveTablesSnapshot.EMPTY;
+
 	/** When the last successful renewal was sent. */
 	private volatile long renewedAt;
 
@@ -86,14 +93,11 @@ public final class LeaseSession {
 
 	private volatile @Nullable Throwable failure;
 
-	/**
-	 * Creates a session, which the first renewal opens.
-	 * @param jobExecuting returns whether a job is executing
-	 */
+	/** Creates a session, which the first renewal opens. */
 	public LeaseSession(LeaseStorage storage, ClusterFailoverHints hints, Duration lease, MonotonicClock clock,
-			DatabaseClock databaseClock, BooleanSupplier jobExecuting) {
+			DatabaseClock databaseClock, Locks locks) {
 		this.databaseClock = databaseClock;
-		this.jobExecuting = jobExecuting;
+		this.locks = locks;
 		this.storage = storage;
 		this.hints = hints;
 		this.lease = lease;
@@ -112,9 +116,8 @@ public final class LeaseSession {
 	 */
 	public void renew(SessionProfile profile) throws SQLException {
 		long begin = this.clock.millis();
-		startRenewalTimeout();
 		if (!this.opened || this.failure != null) {
-			this.storage.prepare();
+			this.storage.prepare(this.failure);
 		}
 		if (this.opened && this.failure != null) {
 			// The connection may now lead to another server. The renewal would hide that
@@ -124,9 +127,7 @@ public final class LeaseSession {
 		this.storage.renew(this.id, profile, this.snapshot.openSession(this.id));
 		if (read().openSession(this.id) == null) {
 			if (this.opened || this.snapshot.sessions().containsKey(this.id)) {
-				logger.warn("This process has lost its exclusive locks, because it did not renew them in time. The "
-						+ "last renewal was {} ms ago. Check for long GC pauses and database outages, or raise "
-						+ "membership.exclusive.lease.", age());
+				reportExpiry();
 				this.id = newId();
 				this.opened = false;
 			}
@@ -139,13 +140,33 @@ public final class LeaseSession {
 		cancelRenewalTimeout();
 	}
 
+	private void reportExpiry() {
+		List<String> lost = this.lastOpen.locks()
+			.entrySet()
+			.stream()
+			.filter((lock) -> lock.getValue().session() == this.id)
+			.map(Map.Entry::getKey)
+			.sorted()
+			.toList();
+		if (lost.isEmpty()) {
+			logger.info("The session for exclusive jobs has expired while this instance held no lock, so it opens "
+					+ "a new one. The last renewal was {} ms ago.", age());
+		}
+		else {
+			logger.warn("This process has lost its exclusive locks, because it did not renew them in time: locks={}. "
+					+ "The last renewal was {} ms ago. Check for long GC pauses and database outages, or raise "
+					+ "membership.exclusive.lease.", lost, age());
+		}
+	}
+
 	public ExclusiveTablesSnapshot read() throws SQLException {
 		return read(false);
 	}
 
 	private ExclusiveTablesSnapshot read(boolean hasReconnected) throws SQLException {
 		long sent = this.clock.millis();
-		ExclusiveTablesSnapshot read = this.storage.read();
+		Set<String> lockNames = this.locks.names();
+		ExclusiveTablesSnapshot read = this.storage.read(lockNames);
 		if (read.now() != 0) {
 			this.databaseClock.adjust(read.now(), sent);
 		}
@@ -153,10 +174,54 @@ public final class LeaseSession {
 		SessionRow after = read.sessions().get(this.id);
 		boolean isRenewalLost = hasReconnected && before != null && after != null
 				&& after.renewedAt() < before.renewedAt();
-		this.readListener.accept(new Read(this.snapshot, read, sent,
+		this.readListener.accept(new Read(lockNames, this.snapshot, read, sent,
 				(after != null && isRenewalLost) ? after.renewedAt() : Long.MAX_VALUE));
+		if (before != null && before.endReason() == null) {
+			this.lastOpen = this.snapshot;
+		}
 		this.snapshot = read;
 		return read;
+	}
+
+	/**
+	 * Reads one lock and the given jobs, and keeps the rest of the snapshot. Only a
+	 * holder whose session is not known yet requires a read of all tables.
+	 */
+	public ExclusiveTablesSnapshot readLock(String lockName, Set<String> jobKeys) throws SQLException {
+		long sent = this.clock.millis();
+		ExclusiveTablesSnapshot read = this.snapshot.with(lockName, jobKeys, this.storage.readLock(lockName, jobKeys));
+		LockRow row = read.locks().get(lockName);
+		if (row != null && row.session() != 0 && !read.sessions().containsKey(row.session())) {
+			return read();
+		}
+		this.readListener.accept(new Read(Set.of(lockName), this.snapshot, read, sent, Long.MAX_VALUE));
+		this.snapshot = read;
+		return read;
+	}
+
+	/** Applies a write of this process to the snapshot, which saves a read. */
+	public void onAcquired(String lockName, LockRow row) {
+		this.snapshot = this.snapshot.with(lockName, row);
+	}
+
+	/** Applies the stored outcome of a run, unless the snapshot has a later holder. */
+	public void onFinished(String lockName, RunRecord run) {
+		LockRow row = this.snapshot.locks().get(lockName);
+		if (row != null && row.epoch() == run.epoch()) {
+			this.snapshot = this.snapshot.with(run);
+		}
+	}
+
+	/**
+	 * Applies a release, unless the snapshot has a later holder.
+	 * @param isKept whether to keep the row for the lock's next call
+	 */
+	public void onReleased(HeldLease lease, boolean isKept) {
+		LockRow row = lease.row();
+		if (row.equals(this.snapshot.locks().get(lease.lockName()))) {
+			this.snapshot = this.snapshot.with(lease.lockName(),
+					isKept ? new LockRow(row.epoch(), 0, row.acquiredAt(), row.reason()) : null);
+		}
 	}
 
 	/** Sets the listener for all reads, before the first renewal. */
@@ -164,7 +229,8 @@ public final class LeaseSession {
 		this.readListener = listener;
 	}
 
-	private synchronized void startRenewalTimeout() {
+	/** Starts the time in which the next renewal must succeed. */
+	public synchronized void expectRenewal() {
 		if (this.renewalTimeout == null) {
 			this.renewalTimeout = this.timer.schedule(this::onRenewalTimeout, RENEWAL_TIMEOUT_MILLIS,
 					TimeUnit.MILLISECONDS);
@@ -184,7 +250,7 @@ public final class LeaseSession {
 			return;
 		}
 		this.disconnected = true;
-		if (this.jobExecuting.getAsBoolean()) {
+		if (this.locks.isAnyExecuting()) {
 			this.renewalTimeout = this.timer.schedule(this::onRenewalTimeout, ANNOUNCEMENT_RETRY_MILLIS,
 					TimeUnit.MILLISECONDS);
 		}
@@ -217,7 +283,6 @@ public final class LeaseSession {
 	public boolean onHeartbeatFailed(Throwable ex) {
 		boolean isFirst = this.failure == null;
 		this.failure = ex;
-		this.storage.disconnect();
 		if (isFirst) {
 			logger.warn("This instance cannot run exclusive jobs until the database is available: {}", problem());
 		}
@@ -242,6 +307,11 @@ public final class LeaseSession {
 
 	public Duration lease() {
 		return this.lease;
+	}
+
+	/** Returns the database's time. */
+	public long now() {
+		return this.databaseClock.millis();
 	}
 
 	public long id() {
@@ -301,15 +371,25 @@ public final class LeaseSession {
 				? "The database is not responding" : null;
 	}
 
+	/** What a session needs to know about the locks of its process. */
+	public interface Locks {
+
+		Set<String> names();
+
+		boolean isAnyExecuting();
+
+	}
+
 	/**
 	 * One read of the tables.
 	 *
+	 * @param lockNames the locks whose rows were read
 	 * @param sentMillis when the query was sent, by the monotonic clock
 	 * @param lastSurvivingRenewal the time of the stored renewal if the database has lost
 	 * a later one, and otherwise {@link Long#MAX_VALUE}
 	 */
-	public record Read(ExclusiveTablesSnapshot previous, ExclusiveTablesSnapshot current, long sentMillis,
-			long lastSurvivingRenewal) {
+	public record Read(Set<String> lockNames, ExclusiveTablesSnapshot previous, ExclusiveTablesSnapshot current,
+			long sentMillis, long lastSurvivingRenewal) {
 	}
 
 }

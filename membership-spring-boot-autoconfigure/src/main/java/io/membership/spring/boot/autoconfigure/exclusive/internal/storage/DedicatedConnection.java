@@ -3,18 +3,18 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
@@ -43,10 +43,10 @@ public final class DedicatedConnection {
 
 	private static final int STATEMENT_TIMEOUT_SECONDS = 3;
 
-	/**
-	 * The maximum time that a statement waits in the queue behind earlier statements.
-	 */
-	private static final long QUEUE_TIMEOUT_MILLIS = 5000;
+	/** The SQL states of a canceled statement, a lock timeout and a conflict. */
+	private static final Pattern BUSY_STATES = Pattern.compile("57014|55P03|40...");
+
+	private final ConnectionTurns turns = new ConnectionTurns();
 
 	private final DataSource pool;
 
@@ -61,25 +61,57 @@ public final class DedicatedConnection {
 
 	private boolean overridesIsolation;
 
+	private @Nullable PoolBypass bypass;
+
 	DedicatedConnection(DataSource pool) {
 		this.pool = pool;
 	}
 
-	/** Takes a connection from the pool, unless one is open. */
-	void open() throws SQLException {
+	ConnectionTurns turns() {
+		return this.turns;
+	}
+
+	/**
+	 * Connects, unless the connection is intact. It is not given up because the database
+	 * is busy, since a busy pool would hand it to the application. Any other failure may
+	 * last as long as the connection, as after a failover or a change of credentials.
+	 * @param failure the latest failure, if there was one
+	 */
+	void open(@Nullable Throwable failure) throws SQLException {
 		submit(() -> {
+			if (this.connection != null && !(isBusy(failure) && this.connection.isValid(STATEMENT_TIMEOUT_SECONDS))) {
+				release();
+			}
 			if (this.connection == null) {
-				Connection opened = this.pool.getConnection();
-				this.connection = opened;
-				this.originalTimeout = opened.getNetworkTimeout();
-				opened.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-				opened.setAutoCommit(true);
-				this.dialect = SqlDialect.of(opened.getMetaData());
-				this.overridesIsolation = this.dialect == SqlDialect.POSTGRESQL
-						&& opened.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED;
+				connect();
 			}
 			return true;
 		});
+	}
+
+	private static boolean isBusy(@Nullable Throwable failure) {
+		return failure instanceof SQLTimeoutException || (failure instanceof SQLException ex
+				&& BUSY_STATES.matcher(String.valueOf(ex.getSQLState())).matches());
+	}
+
+	private void connect() throws SQLException {
+		try {
+			Connection opened = (this.bypass != null) ? this.bypass.connect() : this.pool.getConnection();
+			this.connection = opened;
+			this.originalTimeout = opened.getNetworkTimeout();
+			opened.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+			opened.setAutoCommit(true);
+			this.dialect = SqlDialect.of(opened.getMetaData());
+			this.overridesIsolation = this.dialect == SqlDialect.POSTGRESQL
+					&& opened.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED;
+			if (this.bypass == null) {
+				this.bypass = new PoolBypass(this.pool, opened.getCatalog(), opened.getSchema());
+			}
+		}
+		catch (SQLException | RuntimeException ex) {
+			release();
+			throw ex;
+		}
 	}
 
 	/**
@@ -127,7 +159,9 @@ public final class DedicatedConnection {
 			for (int i = 0; i < values.length; i++) {
 				statement.setObject(i + 1, values[i]);
 			}
+			long sent = System.nanoTime();
 			statement.execute();
+			checkConfirmed(System.nanoTime() - sent);
 			if (this.overridesIsolation) {
 				statement.getMoreResults();
 			}
@@ -141,6 +175,18 @@ public final class DedicatedConnection {
 		}
 	}
 
+	/**
+	 * PostgreSQL reports success if the query timeout cancels a commit's wait for a
+	 * synchronous standby. Its warning about that is translated and can be switched off,
+	 * so the elapsed time decides.
+	 */
+	private void checkConfirmed(long nanos) throws SQLException {
+		if (this.dialect == SqlDialect.POSTGRESQL && nanos >= TimeUnit.SECONDS.toNanos(STATEMENT_TIMEOUT_SECONDS)) {
+			throw new SQLTimeoutException("The database has not confirmed a statement within "
+					+ STATEMENT_TIMEOUT_SECONDS + " s. Check whether it is slow, or waits for a synchronous standby");
+		}
+	}
+
 	private static void rollBack(Connection open, SQLException cause) {
 		try (Statement statement = open.createStatement()) {
 			statement.execute("ROLLBACK");
@@ -151,32 +197,26 @@ public final class DedicatedConnection {
 	}
 
 	private <T> T submit(Callable<T> action) throws SQLException {
-		CompletableFuture<Boolean> started = new CompletableFuture<>();
+		return this.turns.take(() -> await(action));
+	}
+
+	private <T> T await(Callable<T> action) throws SQLException {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		try {
 			this.executor.execute(() -> {
 				try {
-					if (started.complete(true)) {
-						result.complete(action.call());
-					}
+					result.complete(action.call());
 				}
 				catch (Throwable ex) {
 					result.completeExceptionally(ex);
 				}
 			});
+			return result.join();
 		}
 		catch (RejectedExecutionException ex) {
 			throw new NotSentException(
 					"Cannot access the locks of exclusive jobs, because the database connection reserved for "
 							+ "the locks has been closed");
-		}
-		if (!awaitStart(started)) {
-			throw new NotSentException(
-					"Cannot access the locks of exclusive jobs, because an earlier SQL statement on the lock "
-							+ "connection has not finished. Check whether the database is slow or unreachable");
-		}
-		try {
-			return result.join();
 		}
 		catch (CompletionException ex) {
 			if (ex.getCause() instanceof SQLException cause) {
@@ -186,51 +226,25 @@ public final class DedicatedConnection {
 		}
 	}
 
-	/**
-	 * Waits until a queued statement starts, and returns {@code false} on a timeout. An
-	 * interrupt does not end the wait, because an interrupted job thread must still be
-	 * able to record the end of its run. The interrupt flag is restored afterward.
-	 */
-	private static boolean awaitStart(CompletableFuture<Boolean> started) {
-		boolean interrupted = false;
-		while (!started.isDone()) {
-			try {
-				started.get(QUEUE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-			}
-			catch (InterruptedException ex) {
-				interrupted = true;
-			}
-			catch (ExecutionException | TimeoutException ex) {
-				started.complete(false);
-			}
-		}
-		if (interrupted) {
-			Thread.currentThread().interrupt();
-		}
-		return started.join();
-	}
-
 	/** Returns the connection to the pool. Statements fail until it is opened again. */
-	void release() {
-		this.executor.execute(() -> {
-			try (Connection used = this.connection) {
-				this.connection = null;
-				if (used != null && !used.isClosed()) {
-					// Restore the network timeout, because not every pool does so
-					used.setNetworkTimeout(Runnable::run, this.originalTimeout);
-				}
+	private void release() {
+		try (Connection used = this.connection) {
+			this.connection = null;
+			if (used != null && !used.isClosed()) {
+				// Restore the network timeout, because not every pool does so
+				used.setNetworkTimeout(Runnable::run, this.originalTimeout);
 			}
-			catch (SQLException | RuntimeException ex) {
-				logger.debug("Could not return the dedicated connection to the pool", ex);
-			}
-		});
+		}
+		catch (SQLException | RuntimeException ex) {
+			logger.debug("Could not return the dedicated connection to the pool", ex);
+		}
 	}
 
 	void close() {
 		if (this.executor.isShutdown()) {
 			return;
 		}
-		release();
+		this.executor.execute(this::release);
 		this.executor.shutdown();
 		try {
 			boolean unused = this.executor.awaitTermination(NETWORK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.StoredJobState;
@@ -21,7 +23,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Exclus
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all tables of the exclusive jobs into an {@link ExclusiveTablesSnapshot}. A
+ * Reads the tables of the exclusive jobs into an {@link ExclusiveTablesSnapshot}. A
  * single statement reads all tables, so the snapshot shows them at the same moment. The
  * statement needs one round trip for any number of locks.
  * <p>
@@ -44,18 +46,27 @@ final class ExclusiveTablesQuery {
 
 	private static final int JOB = 4;
 
-	private static final String WITHOUT_RUNS = String.join(" UNION ALL ",
-			unionSelect(SESSION, List.of("{NOW}", "ID", "BOOT_ID", "RENEWED"),
-					List.of("URI", "ENDED", "OFFERS", "WANTS", "HEIR"), "{SESSION}"),
-			unionSelect(LOCK, List.of("EPOCH", "SESSION_ID", "SINCE"), List.of("NAME", "REASON"), "{WORK}"),
-			unionSelect(CRON, List.of("DONE"), List.of("JOB", "WORK_NAME"), "{CRON}"));
+	private static final String COLUMNS = IntStream.rangeClosed(0, NUMERIC_COLUMN_COUNT + TEXT_COLUMN_COUNT)
+		.mapToObj((index) -> "C" + index)
+		.collect(Collectors.joining(", "));
 
-	private static final String WITH_RUNS = WITHOUT_RUNS + " UNION ALL "
-			+ unionSelect(JOB, concat(List.of("j.CREATED", "j.REQUESTED"), RunRowMapper.NUMERIC_COLUMNS),
-					concat(List.of("j.JOB", "j.WORK_NAME", "j.NAME", "j.SCHEDULE", "j.CALLER"),
-							RunRowMapper.TEXT_COLUMNS),
-					"{JOB} j LEFT JOIN {RUN} r ON r.JOB = j.JOB"
-							+ " AND r.SEQ = (SELECT MAX(m.SEQ) FROM {RUN} m WHERE m.JOB = j.JOB)");
+	private static final String SESSIONS = unionSelect(SESSION, List.of("{NOW}", "ID", "BOOT_ID", "RENEWED"),
+			List.of("URI", "ENDED", "OFFERS", "WANTS", "HEIR"), "{SESSION}");
+
+	private static final String LOCKS = unionSelect(LOCK, List.of("EPOCH", "SESSION_ID", "SINCE"),
+			List.of("NAME", "REASON"), "{WORK}");
+
+	private static final String CRONS = unionSelect(CRON, List.of("DONE"), List.of("JOB", "WORK_NAME"), "{CRON}");
+
+	private static final String JOBS = unionSelect(JOB,
+			concat(List.of("j.CREATED", "j.REQUESTED"), RunRowMapper.NUMERIC_COLUMNS),
+			concat(List.of("j.JOB", "j.WORK_NAME", "j.NAME", "j.SCHEDULE", "j.CALLER"), RunRowMapper.TEXT_COLUMNS),
+			"{JOB} j LEFT JOIN {RUN} r ON r.JOB = j.JOB"
+					+ " AND r.SEQ = (SELECT MAX(m.SEQ) FROM {RUN} m WHERE m.JOB = j.JOB)");
+
+	private final List<String> selects = new ArrayList<>();
+
+	private final List<Object> values = new ArrayList<>();
 
 	private final Map<Long, SessionRow> sessions = new HashMap<>();
 
@@ -69,8 +80,51 @@ final class ExclusiveTablesQuery {
 
 	private long now;
 
-	static String template(boolean withRuns) {
-		return withRuns ? WITH_RUNS : WITHOUT_RUNS;
+	/**
+	 * Selects everything except the free locks that this process does not use. Computed
+	 * names leave any number of those behind.
+	 */
+	static ExclusiveTablesQuery ofAll(Collection<String> lockNames, boolean withRuns) {
+		ExclusiveTablesQuery query = new ExclusiveTablesQuery();
+		query.selects.add(SESSIONS);
+		query.selects.add(LOCKS + " WHERE SESSION_ID <> 0 OR " + query.isIn("NAME", lockNames));
+		query.selects.add(CRONS);
+		if (withRuns) {
+			query.selects.add(JOBS);
+		}
+		return query;
+	}
+
+	/** Selects one lock and some jobs, by their primary keys. */
+	static ExclusiveTablesQuery ofLock(String lockName, Collection<String> jobKeys, boolean withRuns) {
+		ExclusiveTablesQuery query = new ExclusiveTablesQuery();
+		query.selects.add(LOCKS + " WHERE " + query.isIn("NAME", List.of(lockName)));
+		if (withRuns && !jobKeys.isEmpty()) {
+			query.selects.add(JOBS + " WHERE " + query.isIn("j.JOB", jobKeys));
+		}
+		query.selects.add(CRONS + " WHERE " + query.isIn("JOB", jobKeys));
+		return query;
+	}
+
+	private String isIn(String column, Collection<String> accepted) {
+		this.values.addAll(accepted);
+		return accepted.isEmpty() ? "1 = 0"
+				: column + " IN (" + String.join(", ", Collections.nCopies(accepted.size(), "?")) + ")";
+	}
+
+	/**
+	 * Returns the statement. A lagging replica's answer would look like lost writes.
+	 * Proxies send a locking read to the primary, and this one locks no row, because the
+	 * clause does not apply to the tables of a {@code WITH} query.
+	 */
+	String template(SqlDialect dialect) {
+		String union = String.join(" UNION ALL ", this.selects);
+		return (dialect == SqlDialect.H2) ? union
+				: "WITH t (" + COLUMNS + ") AS (" + union + ") SELECT * FROM t FOR UPDATE";
+	}
+
+	Object[] values() {
+		return this.values.toArray();
 	}
 
 	private static String unionSelect(int kind, List<String> numbers, List<String> texts, String from) {

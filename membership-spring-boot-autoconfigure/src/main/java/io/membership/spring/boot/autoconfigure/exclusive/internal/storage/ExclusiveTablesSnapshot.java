@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +56,37 @@ public record ExclusiveTablesSnapshot(long now, Map<Long, SessionRow> sessions, 
 	 */
 	public static String hangingEntry(String lockName) {
 		return " hanging/1 " + lockName;
+	}
+
+	/**
+	 * Returns this snapshot with a later read of one lock and some jobs. The sessions and
+	 * their time stay as they are.
+	 */
+	public ExclusiveTablesSnapshot with(String lockName, Collection<String> jobKeys, ExclusiveTablesSnapshot later) {
+		return new ExclusiveTablesSnapshot(this.now, this.sessions, replace(this.locks, Set.of(lockName), later.locks),
+				replace(this.crons, jobKeys, later.crons), replace(this.jobs, jobKeys, later.jobs), this.bindings);
+	}
+
+	/** Returns this snapshot with another row for a lock, or without one. */
+	public ExclusiveTablesSnapshot with(String lockName, @Nullable LockRow row) {
+		return new ExclusiveTablesSnapshot(this.now, this.sessions,
+				replace(this.locks, Set.of(lockName), (row != null) ? Map.of(lockName, row) : Map.of()), this.crons,
+				this.jobs, this.bindings);
+	}
+
+	/** Returns this snapshot with another latest run of a job. */
+	public ExclusiveTablesSnapshot with(RunRecord run) {
+		Map<String, JobRow> changed = new HashMap<>(this.jobs);
+		changed.computeIfPresent(run.job(), (key, row) -> new JobRow(key, row.lockName(), row.name(), row.schedule(),
+				row.caller(), row.history().with(run)));
+		return new ExclusiveTablesSnapshot(this.now, this.sessions, this.locks, this.crons, changed, this.bindings);
+	}
+
+	private static <R> Map<String, R> replace(Map<String, R> rows, Collection<String> keys, Map<String, R> later) {
+		Map<String, R> result = new HashMap<>(rows);
+		keys.forEach(result::remove);
+		result.putAll(later);
+		return result;
 	}
 
 	/**

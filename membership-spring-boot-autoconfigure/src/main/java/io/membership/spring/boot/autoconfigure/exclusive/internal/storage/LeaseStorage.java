@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,9 @@ public final class LeaseStorage {
 	 * session id.
 	 */
 	public static final String HELD_ROW = " FROM {WORK} WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? ";
+
+	/** Has the parameters of {@link #HELD_ROW}. */
+	static final String RELEASE = "UPDATE {WORK} SET SESSION_ID = 0 WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ?";
 
 	private static final String IS_OPEN = "EXISTS (SELECT 1 FROM {SESSION} WHERE ID = ? AND ENDED IS NULL)";
 
@@ -102,9 +106,9 @@ public final class LeaseStorage {
 	}
 
 	/** Connects, and verifies that the database is suitable and has the tables. */
-	public void prepare() throws SQLException {
+	public void prepare(@Nullable Throwable failure) throws SQLException {
 		DatabaseInfo known = this.database;
-		this.connection.open();
+		this.connection.open(failure);
 		this.database = this.connection.call((jdbcConnection) -> {
 			ExclusiveSchemaInitializer schema = new ExclusiveSchemaInitializer(jdbcConnection, this.settings.get(),
 					this.prefix);
@@ -150,12 +154,21 @@ public final class LeaseStorage {
 		return offers;
 	}
 
-	public ExclusiveTablesSnapshot read() throws SQLException {
-		ExclusiveTablesQuery query = new ExclusiveTablesQuery();
-		query(ExclusiveTablesQuery.template(recordsRuns()), (row, index) -> {
+	/** Reads the tables, without the free locks other than the given ones. */
+	public ExclusiveTablesSnapshot read(Collection<String> lockNames) throws SQLException {
+		return read(ExclusiveTablesQuery.ofAll(lockNames, recordsRuns()));
+	}
+
+	/** Reads only the rows of one lock and of the given jobs. */
+	public ExclusiveTablesSnapshot readLock(String lockName, Collection<String> jobKeys) throws SQLException {
+		return read(ExclusiveTablesQuery.ofLock(lockName, jobKeys, recordsRuns()));
+	}
+
+	private ExclusiveTablesSnapshot read(ExclusiveTablesQuery query) throws SQLException {
+		query(query.template(dialect()), (row, index) -> {
 			query.add(row);
 			return index;
-		});
+		}, query.values());
 		return query.snapshot();
 	}
 
@@ -169,10 +182,6 @@ public final class LeaseStorage {
 		update("DELETE FROM {SESSION} WHERE ID = ? AND ENDED IS NOT NULL", session);
 	}
 
-	public void addLock(String lockName) throws SQLException {
-		insert("INSERT INTO {WORK} (NAME, EPOCH, SESSION_ID, SINCE, REASON) VALUES (?, 0, 0, {NOW}, 'new')", lockName);
-	}
-
 	/**
 	 * Returns whether a transaction has locked the table row of the named lock. A locked
 	 * row means that a job is about to commit. The query does not wait for the
@@ -184,34 +193,41 @@ public final class LeaseStorage {
 	}
 
 	/**
-	 * Acquires a lock in the given epoch. The statement has no effect if the given
-	 * session has ended, or if the previous holder's session is still open.
+	 * Writes a lock's row, and returns whether it did. The statement has no effect if the
+	 * new holder's session has ended, or if the previous holder's is still open.
+	 * @param expected the row that was read, or {@code null} if there was none
 	 */
-	public boolean acquire(String lockName, LockRow expected, long epoch, long session, String reason)
-			throws SQLException {
+	public boolean acquire(String lockName, @Nullable LockRow expected, LockRow next) throws SQLException {
+		if (expected == null) {
+			return insert(
+					"INSERT INTO {WORK} (NAME, EPOCH, SESSION_ID, SINCE, REASON) "
+							+ "SELECT ?, ?, ID, ?, ? FROM {SESSION} WHERE ID = ? AND ENDED IS NULL",
+					lockName, next.epoch(), next.acquiredAt(), next.reason(), next.session());
+		}
 		return update(
-				"UPDATE {WORK} SET EPOCH = ?, SESSION_ID = ?, SINCE = {NOW}, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
+				"UPDATE {WORK} SET EPOCH = ?, SESSION_ID = ?, SINCE = ?, REASON = ? WHERE NAME = ? AND EPOCH = ? AND "
 						+ IS_OPEN + " AND NOT " + IS_OPEN,
-				epoch, session, reason, lockName, expected.epoch(), session, expected.session());
+				next.epoch(), next.session(), next.acquiredAt(), next.reason(), lockName, expected.epoch(),
+				next.session(), expected.session());
 	}
 
 	public void release(String lockName, LockRow row) throws SQLException {
-		update("UPDATE {WORK} SET SESSION_ID = 0 WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ?", lockName,
-				row.epoch(), row.session());
+		update(RELEASE, lockName, row.epoch(), row.session());
 	}
 
 	/**
-	 * Inserts a row, and ignores a duplicate key, because another process may insert it
-	 * too.
+	 * Inserts a row, and returns whether it did. A duplicate key is no error, because
+	 * another process may insert the row too.
 	 */
-	void insert(String template, @Nullable Object... values) throws SQLException {
+	boolean insert(String template, @Nullable Object... values) throws SQLException {
 		try {
-			update(template, values);
+			return update(template, values);
 		}
 		catch (SQLException ex) {
 			if (!String.valueOf(ex.getSQLState()).startsWith("23")) {
 				throw ex;
 			}
+			return false;
 		}
 	}
 
@@ -224,8 +240,8 @@ public final class LeaseStorage {
 		return this.connection.query(sql(template), mapper, values);
 	}
 
-	public void disconnect() {
-		this.connection.release();
+	public ConnectionTurns turns() {
+		return this.connection.turns();
 	}
 
 	public void close() {

@@ -1,15 +1,18 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDescription;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobSchedule;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.exclusive.JobRun;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the SQL statements for the tables that record exclusive jobs and their runs. A
@@ -88,16 +91,25 @@ public final class RunHistoryStorage {
 	/**
 	 * Stores the outcome of a run of this instance. If the next lock holder has already
 	 * marked the run as interrupted, the real outcome replaces that mark.
+	 * @param releasedKey the key of a lease to release afterward, or {@code null}
 	 */
-	public void finish(RunRecord run) throws SQLException {
+	public void finish(RunRecord run, @Nullable List<Object> releasedKey) throws SQLException {
 		RunOutcome end = Objects.requireNonNull(run.end());
 		// Earlier releases do not know that reason, and would repeat the run
 		String retries = end.equals(RunOutcome.TIME_LIMIT) ? ", RETRIES_LEFT = 0" : "";
-		this.storage.update(
-				"UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?, COMMITTED = GREATEST(COMMITTED, ?)" + retries
-						+ ROW,
-				run.ended(), end.outcome(), end.reason(), run.committed() ? 1 : 0, run.job(), run.sequence(),
-				run.epoch());
+		String finish = "UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?, COMMITTED = GREATEST(COMMITTED, ?)"
+				+ retries + ROW;
+		@Nullable Object[] values = { run.ended(), end.outcome(), end.reason(), run.committed() ? 1 : 0, run.job(),
+				run.sequence(), run.epoch() };
+		if (releasedKey != null && this.storage.dialect() == SqlDialect.POSTGRESQL) {
+			this.storage.update("WITH finished AS (" + finish + ") " + LeaseStorage.RELEASE,
+					Stream.concat(Arrays.stream(values), releasedKey.stream()).toArray());
+			return;
+		}
+		this.storage.update(finish, values);
+		if (releasedKey != null) {
+			this.storage.update(LeaseStorage.RELEASE, releasedKey.toArray());
+		}
 	}
 
 	/**

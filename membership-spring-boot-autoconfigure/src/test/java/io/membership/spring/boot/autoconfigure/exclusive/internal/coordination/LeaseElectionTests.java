@@ -21,6 +21,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.StalledLockHolderDetector;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
@@ -227,6 +228,7 @@ class LeaseElectionTests {
 	void slowRenewalIsNotAnnouncedDuringARun() throws Exception {
 		this.first.heartbeat();
 		HeldLease run = this.first.lock.beginRun(() -> true, (held) -> held);
+		this.first.lock.setExecuting(true);
 		FutureTask<Boolean> heartbeat = new FutureTask<>(this.first::heartbeat);
 		try (Connection blocker = this.database.getConnection(); Statement statement = blocker.createStatement()) {
 			statement.execute("SET EXCLUSIVE 1");
@@ -235,7 +237,7 @@ class LeaseElectionTests {
 			assertThat(run.canContinueRun()).isTrue();
 			Mockito.verify(this.first.node, Mockito.never()).setPayload(anyString(), Mockito.any());
 
-			this.first.lock.endRun();
+			this.first.lock.setExecuting(false);
 
 			Mockito.verify(this.first.node, Mockito.timeout(30_000))
 				.setPayload("exclusive", List.of(1L, this.first.session.id()));
@@ -303,19 +305,18 @@ class LeaseElectionTests {
 		this.first.heartbeat();
 		this.second.heartbeat();
 		LeaseStorage storage = this.second.storage;
-		LockRow row = storage.read().locks().get(LOCK);
+		LockRow row = storage.read(Set.of()).locks().get(LOCK);
 
-		assertThat(storage.acquire(LOCK, row, 9, this.second.session.id(), "")).as("from an open session").isFalse();
+		LockRow next = new LockRow(9, this.second.session.id(), 0, "");
+		assertThat(storage.acquire(LOCK, row, next)).as("from an open session").isFalse();
 		assertThat(storage.endSession(this.first.session.id(), 1, SessionEndReason.SILENT)).as("after a renewal")
 			.isFalse();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1");
-		assertThat(storage.acquire(LOCK, new LockRow(row.epoch(), 0, 0, ""), 9, this.second.session.id(), ""))
-			.as("for an earlier epoch")
+		assertThat(storage.acquire(LOCK, new LockRow(row.epoch(), 0, 0, ""), next)).as("for an earlier epoch")
 			.isFalse();
 		this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH - 1");
 		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
-		assertThat(storage.acquire(LOCK, row, 9, this.second.session.id(), "")).as("for a session that has ended")
-			.isFalse();
+		assertThat(storage.acquire(LOCK, row, next)).as("for a session that has ended").isFalse();
 	}
 
 	@Test
@@ -344,7 +345,7 @@ class LeaseElectionTests {
 
 	@Test
 	void idleHeartbeatNeedsTwoStatementsForAnyNumberOfLocks() throws SQLException {
-		IntStream.range(0, 30).forEach((i) -> this.first.locks.add(new LocalLockState("work " + i, this.clock)));
+		IntStream.range(0, 30).forEach((i) -> this.first.locks.add(this.first.registry.lock("work " + i)));
 		this.first.heartbeat();
 		this.jdbc.execute("SET QUERY_STATISTICS TRUE");
 		this.first.heartbeat();
@@ -399,7 +400,8 @@ class LeaseElectionTests {
 		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent', HEIR = ?", recoveryLock);
 		this.first.missRenewals(age);
 		this.second.heartbeat();
-		assertThat(this.second.storage.read().sessions().containsKey(this.first.session.id())).isEqualTo(isKept);
+		assertThat(this.second.storage.read(Set.of()).sessions().containsKey(this.first.session.id()))
+			.isEqualTo(isKept);
 	}
 
 	private void stubFirstMember(MemberStatus status, Evidence.Cause cause, long bootId, Map<String, Object> payload) {
@@ -420,12 +422,15 @@ class LeaseElectionTests {
 
 		final ClusterFailoverHints hints = new ClusterFailoverHints(this.node);
 
+		final LockRegistry registry = new LockRegistry(LeaseElectionTests.this.clock,
+				new DatabaseClock(LeaseElectionTests.this.clock));
+
 		final LeaseSession session = new LeaseSession(this.storage, this.hints, LEASE, LeaseElectionTests.this.clock,
-				new DatabaseClock(LeaseElectionTests.this.clock), () -> this.lock.isRunning());
+				new DatabaseClock(LeaseElectionTests.this.clock), this.registry);
 
 		final LeaseElection election = new LeaseElection(this.storage, this.session, this.hints, LEASE);
 
-		final LocalLockState lock = new LocalLockState(LOCK, LeaseElectionTests.this.clock);
+		final LocalLockState lock = this.registry.lock(LOCK);
 
 		final List<LocalLockState> locks = new ArrayList<>(List.of(this.lock));
 
@@ -451,6 +456,7 @@ class LeaseElectionTests {
 		}
 
 		void renew() throws SQLException {
+			this.session.expectRenewal();
 			this.session.renew(this.hints
 				.profile(this.locks.stream().map(LocalLockState::name).collect(Collectors.toSet()), this.wants, null));
 		}

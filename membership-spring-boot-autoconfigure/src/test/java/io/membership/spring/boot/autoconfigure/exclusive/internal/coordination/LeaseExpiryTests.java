@@ -9,6 +9,7 @@ import java.util.Set;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.FencingCheck;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
@@ -17,6 +18,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOu
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
@@ -63,10 +65,12 @@ class LeaseExpiryTests {
 
 	private final DatabaseClock databaseClock = mock(DatabaseClock.class);
 
-	private final LeaseSession session = new LeaseSession(this.storage, this.hints, LEASE, this.clock,
-			this.databaseClock, () -> false);
+	private final LockRegistry registry = new LockRegistry(this.clock, this.databaseClock);
 
-	private final LocalLockState lock = new LocalLockState("payouts", this.clock);
+	private final LeaseSession session = new LeaseSession(this.storage, this.hints, LEASE, this.clock,
+			this.databaseClock, this.registry);
+
+	private final LocalLockState lock = this.registry.lock("payouts");
 
 	@BeforeEach
 	void acquireTheLock() throws SQLException {
@@ -196,8 +200,8 @@ class LeaseExpiryTests {
 
 	@Test
 	void lockThatAnotherProcessAddsAgainKeepsItsHolder() throws SQLException {
-		this.storage.addLock(this.lock.name());
-		assertThat(this.storage.read().locks()).containsEntry(this.lock.name(), this.lock.heldLease().row());
+		assertThat(this.storage.acquire(this.lock.name(), null, new LockRow(9, this.session.id(), 0, ""))).isFalse();
+		assertThat(this.storage.read(Set.of()).locks()).containsEntry(this.lock.name(), this.lock.heldLease().row());
 	}
 
 	private void renew() throws SQLException {

@@ -81,7 +81,7 @@ class FencingTransactionListenerTests {
 	private final ClusterFailoverHints hints = new ClusterFailoverHints(null);
 
 	private final LeaseSession session = new LeaseSession(this.storage, this.hints, SETTINGS.lease(), () -> 0,
-			new DatabaseClock(() -> 0), () -> false);
+			new DatabaseClock(() -> 0), mock(LeaseSession.Locks.class));
 
 	private final ExclusiveRun.Listener listener = mock(ExclusiveRun.Listener.class);
 
@@ -267,9 +267,8 @@ class FencingTransactionListenerTests {
 	}
 
 	private ExclusiveRun begin(String lock, boolean canResume) throws SQLException {
-		this.storage.addLock(lock);
-		this.storage.acquire(lock, new LockRow(0, 0, 0, "new"), 1, this.session.id(), "new");
-		HeldLease lease = new HeldLease(lock, this.storage.read().locks().get(lock), this.session, Level.DEBUG);
+		this.storage.acquire(lock, null, new LockRow(1, this.session.id(), 0, "new"));
+		HeldLease lease = new HeldLease(lock, this.storage.read(Set.of()).locks().get(lock), this.session, Level.DEBUG);
 		RunRecord record = record(lock, RunTrigger.SCHEDULE);
 		RunHistoryStorage history = new RunHistoryStorage(this.storage, 100);
 		history.addCronRow(lock, lock);

@@ -16,10 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
@@ -85,6 +87,34 @@ class HangingRunTests extends AbstractJobInstanceTests {
 
 		assertThat(Thread.interrupted()).isFalse();
 		assertThat(only.calls).hasSize(1);
+	}
+
+	@Test
+	void noTransactionBeginsAfterTheLimit() {
+		Instance only = new Instance(Limited.class);
+		only.step = () -> {
+			while (!Thread.interrupted()) {
+				LockSupport.park();
+			}
+			assertThatExceptionOfType(LeaseLostException.class)
+				.isThrownBy(() -> only.context.getBean(JdbcTransactionManager.class).getTransaction(null));
+		};
+		only.triggerScheduledTasks();
+	}
+
+	@Test
+	void anyExceptionAfterTheLimitNamesTheLimit() {
+		Instance only = new Instance(Limited.class);
+		IllegalStateException interrupted = new IllegalStateException("The socket is closed");
+		only.step = () -> {
+			while (!Thread.currentThread().isInterrupted()) {
+				LockSupport.park();
+			}
+			throw interrupted;
+		};
+		assertThatExceptionOfType(LeaseLostException.class).isThrownBy(only::triggerScheduledTasks)
+			.withMessageContaining("time limit of PT0.05S")
+			.withCause(interrupted);
 	}
 
 	@ParameterizedTest

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
@@ -99,7 +100,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 		Instance only = new Instance(Caller.class);
 		AtomicBoolean stopped = new AtomicBoolean();
 		only.context.getBean(Caller.class).between = List.of(() -> {
-			only.work.stop(() -> stopped.set(true));
+			CompletableFuture.runAsync(() -> only.work.stop(() -> stopped.set(true))).join();
 			only.heartbeat().heartbeat();
 		}, () -> assertThat(stopped).isFalse());
 		only.triggerScheduledTasks();

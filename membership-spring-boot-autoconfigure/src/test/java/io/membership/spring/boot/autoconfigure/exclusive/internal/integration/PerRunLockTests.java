@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ConnectionTurns;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.Lease;
@@ -21,6 +22,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -62,6 +64,23 @@ class PerRunLockTests extends AbstractJobInstanceTests {
 
 		assertThat(one.awaitRuns(2)).extracting(JobRun::cause).containsExactly("request", "schedule");
 		await().until(() -> one.heartbeat().work.status().get(0).holder() == null && one.meter("held") == 1);
+	}
+
+	@Test
+	void triggerTimeThatANewVersionHasJustRunUnderAnotherNameIsSkipped() {
+		Instance old = new Instance(YearlyReports.class);
+		// No heartbeat of the old version comes between the start of the new one and its
+		// run
+		ConnectionTurns turns = old.work.coordinator().storage().turns();
+		assertThatNoException().isThrownBy(() -> turns.takeFirst(() -> {
+			this.jdbc.update("UPDATE MEMBERSHIP_JOB SET CALLER = REPLACE(CALLER, ' only', ' several')");
+			Instance renamed = new Instance(RenamedReports.class);
+			renamed.triggerScheduledTasks();
+			assertThat(renamed.calls).hasSize(1);
+			old.triggerScheduledTasks();
+			return true;
+		}));
+		assertThat(old.calls).isEmpty();
 	}
 
 	@Test
@@ -165,6 +184,19 @@ class PerRunLockTests extends AbstractJobInstanceTests {
 		@Scheduled(cron = "@yearly", zone = "UTC")
 		@Exclusive(value = LOCK, keepLock = false)
 		void build() {
+			this.instance.perform();
+		}
+
+	}
+
+	static class RenamedReports {
+
+		@Autowired
+		Instance instance;
+
+		@Scheduled(cron = "@yearly", zone = "UTC")
+		@Exclusive(value = LOCK, keepLock = false)
+		void buildAll() {
 			this.instance.perform();
 		}
 

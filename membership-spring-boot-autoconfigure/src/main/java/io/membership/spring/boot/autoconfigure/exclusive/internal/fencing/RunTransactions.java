@@ -1,0 +1,101 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.fencing;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.IdentityHashMap;
+import java.util.Map;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Tracks the open transactions of a run that has a time limit, and ends them in the
+ * database when the limit passes. An interrupt does not stop a statement, and its row
+ * locks would block the next run. Thread-safe.
+ * <p>
+ * A transaction is no longer tracked once its commit or rollback begins. Its connection
+ * may then return to the pool, and PostgreSQL would confirm a canceled commit that its
+ * standby lacks.
+ */
+public final class RunTransactions {
+
+	/** The connection types of PostgreSQL, MariaDB and MySQL, and their methods. */
+	public static final Map<String, String> DRIVER_METHODS = Map.of("org.postgresql.PGConnection", "cancelQuery",
+			"org.mariadb.jdbc.Connection", "cancelCurrentQuery", "com.mysql.cj.MysqlConnection", "getId");
+
+	private static final Logger logger = LoggerFactory.getLogger(RunTransactions.class);
+
+	private final FencingCheck fence;
+
+	private final Map<TransactionExecution, Connection> open = new IdentityHashMap<>();
+
+	private volatile boolean isTracked;
+
+	RunTransactions(FencingCheck fence) {
+		this.fence = fence;
+	}
+
+	public void setTracked(boolean isTracked) {
+		this.isTracked = isTracked;
+	}
+
+	boolean isTracked() {
+		return this.isTracked;
+	}
+
+	synchronized void add(TransactionExecution transaction, Connection connection) {
+		this.open.put(transaction, connection);
+	}
+
+	synchronized void remove(TransactionExecution transaction) {
+		this.open.remove(transaction);
+	}
+
+	/** Cancels the statements in progress, and closes their connections. */
+	public synchronized void abortAll() {
+		for (Connection connection : this.open.values()) {
+			try {
+				abort(connection);
+			}
+			catch (SQLException | ReflectiveOperationException | RuntimeException ex) {
+				logger.debug("Could not end a transaction of a run that has exceeded its time limit", ex);
+			}
+		}
+		this.open.clear();
+	}
+
+	private void abort(Connection connection) throws SQLException, ReflectiveOperationException {
+		// Only this text shows that Spring's proxy has no connection. Any other call
+		// would
+		// make it take one from the pool.
+		if (connection instanceof ConnectionProxy && connection.toString().startsWith("Lazy Connection proxy")) {
+			return;
+		}
+		try {
+			cancelStatement(connection);
+		}
+		finally {
+			connection.abort(Runnable::run);
+		}
+	}
+
+	/** JDBC can cancel only a known statement, and a server misses a closed socket. */
+	private void cancelStatement(Connection connection) throws SQLException, ReflectiveOperationException {
+		ClassLoader loader = RunTransactions.class.getClassLoader();
+		for (Map.Entry<String, String> driver : DRIVER_METHODS.entrySet()) {
+			Class<?> type = ClassUtils.isPresent(driver.getKey(), loader) ? ClassUtils.forName(driver.getKey(), loader)
+					: null;
+			// MySQL's driver only tells the id, which is meaningless on another server
+			if (type != null && connection.isWrapperFor(type)
+					&& type.getMethod(driver.getValue()).invoke(connection.unwrap(type)) instanceof Long id
+					&& this.fence.hasUrl(connection.getMetaData().getURL())) {
+				this.fence.killConnection(id);
+			}
+		}
+	}
+
+}

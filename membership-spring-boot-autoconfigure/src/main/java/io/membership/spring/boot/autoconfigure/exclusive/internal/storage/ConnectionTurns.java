@@ -1,0 +1,100 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets one thread at a time use the {@link DedicatedConnection}, for one statement or for
+ * several. Calls take turns in the order of their arrival. The heartbeat waits only for
+ * the turn in progress, however many calls are waiting. Thread-safe.
+ */
+public final class ConnectionTurns {
+
+	/** How long a call waits behind other calls, like a pool for a connection. */
+	private static final long QUEUE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	/** How long a call waits for one statement of another thread. */
+	private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	/** Only the call that holds this lock competes with the heartbeat for the turn. */
+	private final ReentrantLock queue = new ReentrantLock(true);
+
+	private final ReentrantLock turn = new ReentrantLock(true);
+
+	private volatile long progressAt = System.nanoTime();
+
+	/** Executes statements before those of all waiting calls. */
+	public <T> T takeFirst(Statements<T> statements) throws SQLException {
+		this.turn.lock();
+		return executeAndUnlock(statements);
+	}
+
+	/** Executes statements after the waiting calls, or within this thread's turn. */
+	public <T> T take(Statements<T> statements) throws SQLException {
+		if (this.turn.isHeldByCurrentThread()) {
+			return takeFirst(statements);
+		}
+		long arrival = System.nanoTime();
+		lock(this.queue, () -> arrival + QUEUE_NANOS);
+		try {
+			lock(this.turn, () -> this.progressAt + STALL_NANOS);
+			return executeAndUnlock(statements);
+		}
+		finally {
+			this.queue.unlock();
+		}
+	}
+
+	private <T> T executeAndUnlock(Statements<T> statements) throws SQLException {
+		try {
+			this.progressAt = System.nanoTime();
+			return statements.execute();
+		}
+		finally {
+			this.progressAt = System.nanoTime();
+			this.turn.unlock();
+		}
+	}
+
+	/**
+	 * An interrupt does not end the wait, because an interrupted job thread must still be
+	 * able to record the end of its run.
+	 */
+	private static void lock(ReentrantLock lock, LongSupplier deadline) throws SQLException {
+		boolean isInterrupted = false;
+		try {
+			while (true) {
+				long left = deadline.getAsLong() - System.nanoTime();
+				try {
+					if (lock.tryLock(left, TimeUnit.NANOSECONDS)) {
+						return;
+					}
+				}
+				catch (InterruptedException ex) {
+					isInterrupted = true;
+					continue;
+				}
+				if (deadline.getAsLong() - System.nanoTime() <= 0) {
+					throw new DedicatedConnection.NotSentException(
+							"Cannot access the locks of exclusive jobs, because an earlier SQL statement on the lock "
+									+ "connection has not finished. Check whether the database is slow or unreachable");
+				}
+			}
+		}
+		finally {
+			if (isInterrupted) {
+				Thread.currentThread().interrupt();
+			}
+		}
+	}
+
+	/** The statements of one turn. */
+	public interface Statements<T> {
+
+		T execute() throws SQLException;
+
+	}
+
+}

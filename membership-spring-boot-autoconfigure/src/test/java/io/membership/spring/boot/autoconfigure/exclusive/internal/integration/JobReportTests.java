@@ -1,0 +1,51 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
+
+import io.membership.spring.boot.exclusive.JobRun;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.transaction.CannotCreateTransactionException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests that the log and the meters blame only what has happened. */
+class JobReportTests extends AbstractJobInstanceTests {
+
+	@ParameterizedTest
+	@CsvSource({ "false, failed, 0", "true, interrupted, 1" })
+	void directCallWithoutAConnectionIsAbandonedOnlyAfterACommit(boolean commits, String outcome, int abandoned) {
+		Instance only = new Instance(Idle.class);
+		assertThatExceptionOfType(CannotCreateTransactionException.class)
+			.isThrownBy(() -> only.work.run(LOCK, (lease) -> {
+				if (commits) {
+					only.commit();
+				}
+				throw new CannotCreateTransactionException("The pool is exhausted");
+			}));
+		assertThat(only.awaitRuns(1)).extracting(JobRun::outcome).containsExactly(outcome);
+		assertThat(only.heartbeat().meter("abandoned")).isEqualTo(abandoned);
+		assertThat(only.meter("interrupted")).isEqualTo(abandoned);
+	}
+
+	@Test
+	void onlyTheHolderWarnsAboutAnExpiredSessionAndNamesItsLock(CapturedOutput output) {
+		Instance holder = new Instance(Yearly.class).acquireLock();
+		Instance other = new Instance(Yearly.class);
+		this.jdbc.update("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
+		holder.heartbeat();
+		other.heartbeat();
+		assertThat(output).containsOnlyOnce("has lost its exclusive locks").contains("locks=[payouts]");
+	}
+
+	@Test
+	void requestedRunIsLoggedAsSuch(CapturedOutput output) {
+		Instance only = new Instance(Yearly.class).acquireLock();
+		only.work.requestRun(LOCK, null);
+		only.awaitRuns(2);
+		assertThat(output).containsOnlyOnce("Starting a requested run");
+	}
+
+}
