@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 import io.membership.testsupport.Programs;
 import org.awaitility.Awaitility;
@@ -114,6 +115,12 @@ public final class DatabaseServer implements AutoCloseable {
 		jdbc.execute("ALTER SYSTEM SET synchronous_standby_names = '*'");
 		jdbc.execute("SELECT pg_reload_conf()");
 		startStandby();
+	}
+
+	/** Adds an asynchronous replica, and returns its URL for a database. */
+	public UnaryOperator<String> addReplica() throws IOException {
+		startStandby();
+		return (database) -> url("127.0.0.1", database, "root").replace(":" + this.port, ":" + this.standbyPort);
 	}
 
 	private void startStandby() throws IOException {

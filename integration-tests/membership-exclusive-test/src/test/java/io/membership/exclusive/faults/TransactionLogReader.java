@@ -20,7 +20,8 @@ final class TransactionLogReader {
 
 	private static final Pattern STEP = Pattern.compile("ledger" + LOCK_AND_EPOCH);
 
-	private static final Pattern TAKEOVER = Pattern.compile("(?:_work: UPDATE|SET EPOCH)" + LOCK_AND_EPOCH);
+	private static final Pattern TAKEOVER = Pattern
+		.compile("(?:_work: UPDATE|_work: INSERT|SET EPOCH|_WORK \\(NAME, EPOCH)" + LOCK_AND_EPOCH);
 
 	private static final String CREATE_SLOT = "SELECT pg_create_logical_replication_slot('commits', 'test_decoding')";
 
@@ -75,11 +76,10 @@ final class TransactionLogReader {
 				+ " WHERE data ~ '^table public.(ledger|team[0-9]+_work):'" : "SHOW BINLOG EVENTS", (row) -> {
 					Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
 					if (found.find()) {
-						// The epoch counts the acquisitions of a lock. PostgreSQL
-						// logs the new epoch. MariaDB logs the UPDATE statement,
-						// whose WHERE clause contains the old epoch, so add 1 for
-						// MariaDB.
-						long epoch = Long.parseLong(found.group(2)) + (this.isPostgreSql ? 0 : 1);
+						// PostgreSQL logs the new epoch. MariaDB logs the statement, and
+						// an UPDATE
+						// ends with the old epoch.
+						long epoch = Long.parseLong(found.group(2)) + (found.group().startsWith("SET") ? 1 : 0);
 						this.epochs.merge(found.group(1), epoch, Math::max);
 					}
 					else if (found.reset().usePattern(STEP).find()) {

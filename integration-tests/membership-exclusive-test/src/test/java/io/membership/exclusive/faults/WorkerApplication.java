@@ -7,13 +7,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.JdbcExclusiveWork;
 
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -21,9 +24,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * The application that runs the {@link WorkerJobs}. It reads the commands of a
@@ -67,9 +73,43 @@ public class WorkerApplication {
 		application.addInitializers((GenericApplicationContext created) -> created.registerBean(version.beanName(),
 				WorkerJobs.class, () -> new WorkerJobs(created.getBean(JdbcTransactionManager.class),
 						created.getEnvironment().getRequiredProperty("team"))));
+		if (Boolean.getBoolean("per-run")) {
+			application.addInitializers((GenericApplicationContext created) -> created.getBeanFactory()
+				.addBeanPostProcessor(holdLocksPerRun(created.getEnvironment().getRequiredProperty("team"))));
+		}
 		ConfigurableApplicationContext context = application.run(args);
+		if (Boolean.getBoolean("saturated")) {
+			saturate(context.getBean(HikariDataSource.class));
+		}
 		System.err.println("started");
 		return context;
+	}
+
+	/** Has the effect of {@code keepLock = false} on all jobs. */
+	private static BeanPostProcessor holdLocksPerRun(String team) {
+		return new BeanPostProcessor() {
+
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				if (bean instanceof JdbcExclusiveWork work) {
+					Stream.of(WorkerJobType.values()).forEach((job) -> work.registry().holdPerRun(job.lock(team)));
+				}
+				return bean;
+			}
+
+		};
+	}
+
+	/** Keeps threads waiting for the pool at all times, each for about 100 ms. */
+	private static void saturate(HikariDataSource pool) {
+		IntStream.range(0, 3 * pool.getMaximumPoolSize()).forEach((i) -> new Thread(() -> {
+			while (!pool.isClosed()) {
+				catchThrowable(() -> new JdbcTemplate(pool).execute((Connection taken) -> {
+					ExternalCommands.sleep(50);
+					return taken.isValid(1);
+				}));
+			}
+		}).start());
 	}
 
 	/** Destroys the bean and creates it again, as Spring Cloud's refresh scope does. */

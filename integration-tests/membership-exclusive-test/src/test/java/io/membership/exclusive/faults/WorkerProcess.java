@@ -75,7 +75,8 @@ final class WorkerProcess {
 		// Linux divides CPU time evenly between sessions. Starting each worker in its own
 		// session keeps it from starving this process.
 		ProcessBuilder builder = new ProcessBuilder("setsid", System.getProperty("java.home") + "/bin/java", archive,
-				"-Dversion=" + this.version.format());
+				"-Dversion=" + this.version.format(), "-Dsaturated=" + Boolean.getBoolean("saturated"),
+				"-Dper-run=" + Boolean.getBoolean("per-run"));
 		builder.command().addAll(this.arguments);
 		try {
 			this.process = builder.redirectOutput(ProcessBuilder.Redirect.appendTo(new File(this.host + ".log")))

@@ -10,6 +10,7 @@ import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The libraries that are compared. */
@@ -23,7 +24,8 @@ enum Library {
 		this.configuration = configuration;
 	}
 
-	@EnableSchedulerLock(defaultLockAtMostFor = "${limit}")
+	/** The lock encloses the transaction, as that of {@code @Exclusive} does. */
+	@EnableSchedulerLock(defaultLockAtMostFor = "${limit}", order = Ordered.HIGHEST_PRECEDENCE)
 	static class ShedLockConfiguration {
 
 		@Bean

@@ -1,6 +1,10 @@
 package io.membership.exclusive.shedlock;
 
-import java.io.IOException;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -30,11 +36,16 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.TaskUtils;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 /**
  * One instance of the {@link MailJobs}, with a context and a database for each
  * {@link Library}.
  */
 public final class MailApplication implements AutoCloseable {
+
+	/** A command. Any other is the time that each mail takes from now on. */
+	static final String EXHAUST_POOLS = "exhaust-pools";
 
 	private final Map<Library, ConfigurableApplicationContext> contexts = new ConcurrentHashMap<>();
 
@@ -46,24 +57,34 @@ public final class MailApplication implements AutoCloseable {
 
 	private final Consumer<String> journal;
 
-	private final CompletableFuture<?> mailServer;
+	private final Runnable mailServer;
 
-	MailApplication(Consumer<String> journal, CompletableFuture<?> mailServer) {
+	MailApplication(Consumer<String> journal, Runnable mailServer) {
 		this.journal = journal;
 		this.mailServer = mailServer;
 	}
 
 	/**
-	 * Runs an instance whose jobs block in their first mail until a line arrives on the
-	 * standard input.
+	 * Runs an instance whose jobs block in their first mail. Each line of the standard
+	 * input is a command.
 	 */
-	public static void main(String[] args) throws IOException {
-		CompletableFuture<Integer> mailServer = new CompletableFuture<>();
-		MailApplication application = new MailApplication(System.out::println, mailServer);
+	public static void main(String[] args) {
+		CompletableFuture<Duration> timePerMail = new CompletableFuture<>();
+		// Like a read from a socket, this ignores interrupts
+		MailApplication application = new MailApplication(System.out::println,
+				() -> new CompletableFuture<Boolean>()
+					.completeOnTimeout(true, timePerMail.join().toMillis(), TimeUnit.MILLISECONDS)
+					.join());
 		Runtime.getRuntime().addShutdownHook(new Thread(application::close));
 		new Thread(() -> application.start(List.of(args), application::enableTriggers)).start();
-		mailServer.complete(System.in.read());
-		System.in.readAllBytes();
+		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach((command) -> {
+			if (command.equals(EXHAUST_POOLS)) {
+				application.exhaustPools(timePerMail::isDone);
+			}
+			else {
+				timePerMail.complete(Duration.parse(command));
+			}
+		});
 		Runtime.getRuntime().halt(0);
 	}
 
@@ -99,7 +120,12 @@ public final class MailApplication implements AutoCloseable {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl(context.getEnvironment().getRequiredProperty("url"));
 		pool.setMinimumIdle(2);
+		String replica = context.getEnvironment().getProperty("replica-url");
 		context.registerBean(HikariDataSource.class, () -> pool);
+		if (replica != null) {
+			context.registerBean(ReadSplittingDataSource.class, () -> new ReadSplittingDataSource(pool, replica),
+					(bean) -> bean.setPrimary(true));
+		}
 		context.registerBean(MailJobs.class, () -> new MailJobs(new JdbcTemplate(pool),
 				(start, event) -> this.journal.accept(MailJournal.line(library, start, event)), this.mailServer));
 		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
@@ -119,6 +145,19 @@ public final class MailApplication implements AutoCloseable {
 		for (ConfigurableApplicationContext context : this.contexts.values()) {
 			Future<?> unused = this.users.scheduleWithFixedDelay(TaskUtils.decorateTaskWithErrorHandler(
 					context.getBean(MailJobs.class)::byDirectCall, System.out::println, true), 0, 1, TimeUnit.SECONDS);
+		}
+	}
+
+	/** Keeps each pool so busy that a new thread waits for about 15 s. */
+	private void exhaustPools(BooleanSupplier isOver) {
+		for (ConfigurableApplicationContext context : this.contexts.values()) {
+			JdbcTemplate jdbc = new JdbcTemplate(context.getBean(HikariDataSource.class));
+			IntStream.range(0, 160).forEach((i) -> new Thread(() -> {
+				while (!isOver.getAsBoolean()) {
+					catchThrowable(() -> jdbc.execute((Connection taken) -> isOver.getAsBoolean()
+							|| taken.createStatement().execute("SELECT pg_sleep(1)")));
+				}
+			}).start());
 		}
 	}
 

@@ -1,7 +1,6 @@
 package io.membership.exclusive.shedlock;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 import io.membership.spring.boot.exclusive.Exclusive;
@@ -25,13 +24,13 @@ class MailJobs {
 
 	private final BiConsumer<JobStart, String> journal;
 
-	private final CompletableFuture<?> mailServer;
+	private final Runnable mailServer;
 
 	/**
 	 * Creates the jobs.
-	 * @param mailServer completes when sending no longer blocks
+	 * @param mailServer sends one mail
 	 */
-	MailJobs(JdbcTemplate jdbc, BiConsumer<JobStart, String> journal, CompletableFuture<?> mailServer) {
+	MailJobs(JdbcTemplate jdbc, BiConsumer<JobStart, String> journal, Runnable mailServer) {
 		this.jdbc = jdbc;
 		this.journal = journal;
 		this.mailServer = mailServer;
@@ -39,33 +38,33 @@ class MailJobs {
 
 	@Scheduled(cron = "* * * * * *")
 	@SchedulerLock(name = "CRON")
-	@Exclusive(value = "CRON", keepLock = false, timeLimit = "${limit}", retries = 0)
+	@Exclusive(value = "CRON", keepLock = false, retries = 0)
 	public void byCron() {
 		sendAll(JobStart.CRON);
 	}
 
 	@Scheduled(fixedDelay = 1000)
 	@SchedulerLock(name = "FIXED_DELAY")
-	@Exclusive(value = "FIXED_DELAY", keepLock = false, timeLimit = "${limit}", retries = 0)
+	@Exclusive(value = "FIXED_DELAY", keepLock = false, retries = 0)
 	public void byFixedDelay() {
 		sendAll(JobStart.FIXED_DELAY);
 	}
 
 	@SchedulerLock(name = "CONFIGURER")
-	@Exclusive(value = "CONFIGURER", keepLock = false, timeLimit = "${limit}", retries = 0)
+	@Exclusive(value = "CONFIGURER", keepLock = false, retries = 0)
 	public void byConfigurer() {
 		sendAll(JobStart.CONFIGURER);
 	}
 
 	@SchedulerLock(name = "DIRECT_CALL")
-	@Exclusive(value = "DIRECT_CALL", keepLock = false, timeLimit = "${limit}", retries = 0)
+	@Exclusive(value = "DIRECT_CALL", keepLock = false, retries = 0)
 	public void byDirectCall() {
 		sendAll(JobStart.DIRECT_CALL);
 	}
 
 	@EventListener(ApplicationReadyEvent.class)
 	@SchedulerLock(name = "STARTUP_LISTENER")
-	@Exclusive(value = "STARTUP_LISTENER", keepLock = false, timeLimit = "${limit}", retries = 0)
+	@Exclusive(value = "STARTUP_LISTENER", keepLock = false, retries = 0)
 	public void atStartup() {
 		sendAll(JobStart.STARTUP_LISTENER);
 	}
@@ -76,8 +75,7 @@ class MailJobs {
 			for (int mail : this.jdbc.queryForList("SELECT id FROM mail WHERE job = ? ORDER BY id", Integer.class,
 					start.name())) {
 				this.journal.accept(start, MailJournal.SENT + mail);
-				// Like a read from a socket, this ignores interrupts
-				this.mailServer.join();
+				this.mailServer.run();
 				Thread.interrupted();
 				await().pollInSameThread()
 					.dontCatchUncaughtExceptions()

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.membership.exclusive.DatabaseServer;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -44,6 +47,8 @@ class NeverWorseThanShedLockTests {
 			"--membership.port=0", "--membership.exclusive.initialize-schema=always"));
 
 	private DatabaseServer server;
+
+	private UnaryOperator<String> replicaUrl;
 
 	private Process holder;
 
@@ -79,6 +84,10 @@ class NeverWorseThanShedLockTests {
 	void noJobRepeatsMoreOverlapsMoreOrDeliversLess(Fault fault) throws Exception {
 		this.settings.addAll(List.of("--limit=" + fault.limitSeconds + "s",
 				"--membership.exclusive.lease=" + fault.leaseSeconds + "s"));
+		if (fault == Fault.LAGGING_REPLICA) {
+			this.replicaUrl = this.server.addReplica();
+			this.settings.add("--replica-url=" + this.replicaUrl.apply("${library}"));
+		}
 		try (MailApplication other = startInstance()) {
 			this.settings.add("--membership.seeds=" + other.uri());
 			addMails(MAILS);
@@ -104,9 +113,32 @@ class NeverWorseThanShedLockTests {
 		}
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void eachOfManyJobsThatAreDueTogetherRunsOnceOnTwoInstances(Library library) {
+		int jobs = 200;
+		String url = this.server.url("127.0.0.1", library.name(), "root");
+		List<Integer> runs = new CopyOnWriteArrayList<>();
+		try (ManyJobsApplication one = new ManyJobsApplication(library, url, jobs, "@yearly", runs::add);
+				ManyJobsApplication other = new ManyJobsApplication(library, url, jobs, "@yearly", runs::add)) {
+			Stream.concat(one.triggerAll().stream(), other.triggerAll().stream()).forEach(CompletableFuture::join);
+			eventually().until(() -> runs.size() >= jobs);
+			assertThat(one.statementsPerCall()).isLessThanOrEqualTo(6);
+		}
+		assertThat(runs).hasSize(jobs).doesNotHaveDuplicates();
+	}
+
 	private void inject(Fault fault) throws Exception {
 		switch (fault) {
 			case NONE, HANG -> {
+			}
+			case BACKLOG -> command(Duration.ofSeconds(fault.limitSeconds / 2).toString());
+			case EXHAUSTED_POOL -> exhaustPoolAndBreakConnections(fault);
+			case SLOW_DATABASE -> slowDownLockTables(fault);
+			case LAGGING_REPLICA -> {
+				new JdbcTemplate(new DriverManagerDataSource(this.replicaUrl.apply("postgres")))
+					.execute("SELECT pg_wal_replay_pause()");
+				outlastLease(fault);
 			}
 			case DEPLOYMENT -> signal("TERM");
 			case CRASH -> signal("KILL");
@@ -117,11 +149,53 @@ class NeverWorseThanShedLockTests {
 		if (fault.limitSeconds == fault.leaseSeconds) {
 			awaitDelivery(Library.SHEDLOCK, MAILS);
 		}
-		if (fault.limitSeconds == fault.leaseSeconds || fault == Fault.PAUSE_BEYOND_THE_LEASE_ONLY) {
+		if (EnumSet.of(Fault.CRASH, Fault.PAUSE, Fault.PAUSE_BEYOND_THE_LEASE_ONLY, Fault.BACKLOG).contains(fault)) {
 			awaitDelivery(Library.MEMBERSHIP, MAILS);
 		}
 		// Each job is triggered at least once during the fault
 		TimeUnit.SECONDS.sleep(TRIGGER_SECONDS);
+		if (fault == Fault.HANG) {
+			assertThat(this.journal.result(Library.MEMBERSHIP, JobStart.CRON).delivered())
+				.as("without a time limit, a hanging run keeps its lock")
+				.isOne();
+		}
+	}
+
+	private void exhaustPoolAndBreakConnections(Fault fault) throws InterruptedException {
+		command(MailApplication.EXHAUST_POOLS);
+		eventually().until(() -> jdbc("postgres")
+			.queryForList("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND datname = 'MEMBERSHIP'")
+			.size() == 9);
+		// The remaining threads join the queue of the pool
+		TimeUnit.SECONDS.sleep(1);
+		jdbc("postgres").execute(
+				"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'holder' AND query NOT LIKE '%pg_sleep%'");
+		outlastLease(fault);
+	}
+
+	/** Each write takes 200 ms, and one stall exceeds the timeout of a statement. */
+	private void slowDownLockTables(Fault fault) throws InterruptedException {
+		for (Library library : Library.values()) {
+			jdbc(library.name()).execute(
+					"CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.2); RETURN NULL; END'");
+			for (String table : jdbc(library.name()).queryForList(
+					"SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'mail'",
+					String.class)) {
+				jdbc(library.name())
+					.execute("CREATE TRIGGER delay BEFORE INSERT OR UPDATE ON " + table + " EXECUTE FUNCTION delay()");
+			}
+		}
+		jdbc(Library.MEMBERSHIP.name()).execute("BEGIN; LOCK TABLE MEMBERSHIP_SESSION; SELECT pg_sleep(4.5); COMMIT");
+		outlastLease(fault);
+	}
+
+	private static void outlastLease(Fault fault) throws InterruptedException {
+		// A lease that is not renewed would expire in this time
+		TimeUnit.SECONDS.sleep(fault.leaseSeconds);
+	}
+
+	private void command(String line) {
+		new PrintWriter(this.holder.outputWriter(), true).println(line);
 	}
 
 	/**
@@ -144,7 +218,8 @@ class NeverWorseThanShedLockTests {
 	}
 
 	private MailApplication startInstance() {
-		MailApplication instance = new MailApplication(this.journal::add, CompletableFuture.completedFuture(true));
+		MailApplication instance = new MailApplication(this.journal::add, () -> {
+		});
 		instance.start(arguments("other"), () -> {
 		});
 		return instance;
@@ -166,7 +241,7 @@ class NeverWorseThanShedLockTests {
 	private void releaseHolder(Fault fault) throws Exception {
 		if (fault != Fault.CRASH) {
 			signal("CONT");
-			new PrintWriter(this.holder.outputWriter(), true).println();
+			command(Duration.ZERO.toString());
 		}
 		if (fault == Fault.CRASH || fault == Fault.DEPLOYMENT) {
 			this.holderOutput.get(1, TimeUnit.MINUTES);
@@ -211,11 +286,11 @@ class NeverWorseThanShedLockTests {
 		return new JdbcTemplate(new DriverManagerDataSource(this.server.url("127.0.0.1", database, "root")));
 	}
 
-	/** A fault, with the time limit of both libraries and our lease. */
+	/** A fault, with ShedLock's {@code lockAtMostFor} and our lease. */
 	enum Fault {
 
 		NONE(600, 15), DEPLOYMENT(600, 15), CRASH(10, 10), PAUSE(10, 10), HANG(10, 10), SHORT_OUTAGE(600, 15),
-		LONG_OUTAGE(600, 15),
+		LONG_OUTAGE(600, 15), BACKLOG(10, 10), EXHAUSTED_POOL(600, 8), SLOW_DATABASE(600, 8), LAGGING_REPLICA(600, 8),
 
 		/** The case that ShedLock wins, because it keeps waiting for the paused run. */
 		PAUSE_BEYOND_THE_LEASE_ONLY(600, 10);

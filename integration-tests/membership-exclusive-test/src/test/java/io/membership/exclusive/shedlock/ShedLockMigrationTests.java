@@ -123,7 +123,7 @@ class ShedLockMigrationTests {
 
 		@Scheduled(cron = "@yearly", zone = "UTC")
 		@SchedulerLock(name = "payouts", lockAtLeastFor = "5m")
-		@Exclusive(value = "payouts", keepLock = false, timeLimit = "10m", catchUp = false)
+		@Exclusive(value = "payouts", keepLock = false, catchUp = false)
 		public void pay() {
 			this.body.run();
 		}
@@ -133,7 +133,7 @@ class ShedLockMigrationTests {
 	static class After extends Payouts {
 
 		@Scheduled(cron = "@yearly", zone = "UTC")
-		@Exclusive(value = "payouts", keepLock = false, timeLimit = "10m", retries = 0)
+		@Exclusive(value = "payouts", keepLock = false, retries = 0)
 		public void pay() {
 			this.body.run();
 		}
