@@ -105,9 +105,13 @@ public class WorkerApplication {
 		IntStream.range(0, 3 * pool.getMaximumPoolSize()).forEach((i) -> new Thread(() -> {
 			while (!pool.isClosed()) {
 				catchThrowable(() -> new JdbcTemplate(pool).execute((Connection taken) -> {
+					// Stands for a slow query
 					ExternalCommands.sleep(50);
 					return taken.isValid(1);
 				}));
+				// Without a pause, this thread would take the connection ahead of the
+				// waiting ones
+				ExternalCommands.sleep(5);
 			}
 		}).start());
 	}
@@ -135,7 +139,8 @@ public class WorkerApplication {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl(environment.getProperty("url"));
 		pool.setMaximumPoolSize(THREADS + 2);
-		pool.setConnectionTimeout(1000);
+		// A job must outlast the queue of a saturated pool, but not an empty pool
+		pool.setConnectionTimeout(Boolean.getBoolean("saturated") ? 2500 : 1000);
 		return pool;
 	}
 
