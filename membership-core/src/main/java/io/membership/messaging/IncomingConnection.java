@@ -140,13 +140,24 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 		if (inbox != null && inbox.tryReserve(length)) {
 			return PartialContent.kept(length, (content) -> {
 				sender.advance(topic);
-				inbox.addMessage(sender.sender(), content, onDone);
+				// The node may have stopped accepting between two chunks
+				if (this.topics.isAccepting()) {
+					inbox.addMessage(sender.sender(), content, onDone);
+				}
+				else {
+					inbox.release(length);
+					onDone.run();
+				}
 			}, () -> inbox.release(length));
 		}
 		return PartialContent.skipped(length, () -> {
 			sender.advance(topic);
 			sender.reportGap(topic, 1);
-			this.context.counters().failed((inbox != null) ? MessageFailure.QUEUE_FULL : MessageFailure.NO_HANDLER, 1);
+			// A stopping node is not owed the messages that were on their way
+			if (inbox != null || this.topics.isAccepting()) {
+				this.context.counters()
+					.failed((inbox != null) ? MessageFailure.QUEUE_FULL : MessageFailure.NO_HANDLER, 1);
+			}
 			onDone.run();
 		});
 	}

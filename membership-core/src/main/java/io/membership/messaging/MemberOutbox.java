@@ -170,10 +170,11 @@ final class MemberOutbox {
 	/**
 	 * Empties all queues.
 	 * @param requests collects the requests that were queued
-	 * @return the number of messages that were queued
+	 * @param countsPublished whether the member is still owed published messages
+	 * @return the number of messages that are lost
 	 */
-	synchronized long discard(List<PendingRequests.Request> requests) {
-		return this.topics.values().stream().mapToLong((queue) -> queue.discard(requests)).sum();
+	synchronized long discard(List<PendingRequests.Request> requests, boolean countsPublished) {
+		return this.topics.values().stream().mapToLong((queue) -> queue.discard(requests, countsPublished)).sum();
 	}
 
 	/** Rejects all further offers. */

@@ -71,10 +71,13 @@ final class MessageCounters {
 				+ " network is slower than the publisher. The member is notified of the gap.", member, topic);
 	}
 
-	void discarded(MemberUri member, long count, MessageException cause) {
+	/** Logs no warning for a dead member, because its death has had one. */
+	void discarded(MemberUri member, long count, MessageException cause, boolean isDead) {
 		if (count > 0) {
 			failed(cause.reason(), count);
-			warn("Dropped messages that were not sent yet: member={} count={}. {}", member, count, cause.getMessage());
+			String format = "Dropped messages that were not sent yet: member={} count={}. {}";
+			throttle(format + isDead).log(isDead ? logger.atInfo() : logger.atWarn(), format, member, count,
+					cause.getMessage());
 		}
 	}
 
@@ -120,7 +123,11 @@ final class MessageCounters {
 	}
 
 	private void warn(String format, @Nullable Object... arguments) {
-		this.warnings.computeIfAbsent(format, (key) -> new LogThrottle(logger, this.nanoTime)).warn(format, arguments);
+		throttle(format).warn(format, arguments);
+	}
+
+	private LogThrottle throttle(String kind) {
+		return this.warnings.computeIfAbsent(kind, (key) -> new LogThrottle(logger, this.nanoTime));
 	}
 
 	MessageStatistics snapshot(long outgoingQueueBytes, long incomingQueueBytes) {

@@ -332,7 +332,12 @@ final class OutgoingLink {
 
 	private void discardQueued(MessageException cause) {
 		List<PendingRequests.Request> queued = new ArrayList<>();
-		this.context.counters().discarded(this.member, this.outbox.discard(queued), cause);
+		// A member that has left, or has restarted without topics, is no subscriber
+		boolean isSubscriber = !this.context.directory().hasLeft(this.member)
+				&& cause.reason() != MessageFailure.CANNOT_RECEIVE;
+		this.context.counters()
+			.discarded(this.member, this.outbox.discard(queued, isSubscriber), cause,
+					this.context.directory().isDead(this.member));
 		queued.forEach((request) -> request.fail(cause));
 	}
 

@@ -191,16 +191,17 @@ final class TopicOutbox {
 	/**
 	 * Empties the queue.
 	 * @param requests collects the requests that were queued
-	 * @return the number of messages that were queued
+	 * @param countsPublished whether the receiver is still owed published messages
+	 * @return the number of messages that are lost
 	 */
-	long discard(List<PendingRequests.Request> requests) {
+	long discard(List<PendingRequests.Request> requests, boolean countsPublished) {
 		long messages = 0;
 		while (!this.queue.isEmpty()) {
-			PendingRequests.Request request = removeFirst().request();
-			if (request != null) {
-				requests.add(request);
+			Entry entry = removeFirst();
+			if (entry.request() != null) {
+				requests.add(entry.request());
 			}
-			else {
+			else if (countsPublished || !entry.isPublished()) {
 				messages++;
 			}
 		}

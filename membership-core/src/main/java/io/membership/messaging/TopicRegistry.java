@@ -54,6 +54,10 @@ final class TopicRegistry {
 		return this.isAccepting ? this.subscribedTopics : Set.of();
 	}
 
+	boolean isAccepting() {
+		return this.isAccepting;
+	}
+
 	/** Sets whether new messages and requests find the listeners and responders. */
 	void setAccepting(boolean isAccepting) {
 		this.isAccepting = isAccepting;

@@ -93,7 +93,7 @@ final class MemberChangeHandler {
 		if (event instanceof MemberStatusChangedEvent && event.member().status() == MemberStatus.DEAD) {
 			this.tcpFallback.onDeclaredDead(this.addressBook.cachedAddress(event.member().uri()));
 		}
-		this.changeLogger.log(() -> event);
+		this.changeLogger.log(event);
 		this.listeners.publish(event);
 	}
 

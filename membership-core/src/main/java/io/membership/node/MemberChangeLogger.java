@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 import io.membership.Evidence;
@@ -28,6 +27,9 @@ import org.slf4j.spi.LoggingEventBuilder;
  * change in the same way at once, for example when this node joins a large cluster, only
  * the first few are logged at INFO. The rest are logged at DEBUG and summarized in one
  * INFO line.
+ * <p>
+ * The death of a live member is a warning. A lost zone causes two: one for its first
+ * member, and one that summarizes the others.
  */
 public final class MemberChangeLogger {
 
@@ -48,6 +50,9 @@ public final class MemberChangeLogger {
 
 	private static final Logger logger = LoggerFactory.getLogger("io.membership.swim.MemberTable");
 
+	/** All deaths of live members share one window. */
+	private static final ChangeKind DEATH = new ChangeKind("live", MemberStatus.DEAD, false);
+
 	private final LongSupplier nanoTime;
 
 	private final Map<ChangeKind, Burst> bursts = new LinkedHashMap<>(0);
@@ -67,30 +72,37 @@ public final class MemberChangeLogger {
 		this.nanoTime = nanoTime;
 	}
 
-	/**
-	 * Logs a status change, a restart or a removal, and ignores other events.
-	 * @param change supplies the event; called only if INFO is enabled
-	 */
-	public synchronized void log(Supplier<MembershipEvent> change) {
-		if (!logger.isInfoEnabled()) {
+	public static boolean logsAllChanges() {
+		return logger.isInfoEnabled();
+	}
+
+	/** Logs a status change, a restart or a removal, and ignores other events. */
+	public synchronized void log(MembershipEvent event) {
+		if (!logsAllChanges() && !isDeath(event)) {
 			return;
 		}
-		MembershipEvent event = change.get();
 		Member member = event.member();
 		if (event instanceof MemberStatusChangedEvent changed) {
-			log(new ChangeKind(Objects.toString(changed.previous(), "unknown"), member.status(), false), member,
-					event.evidence());
+			log(new ChangeKind(Objects.toString(changed.previous(), "unknown"), member.status(), false), event);
 		}
 		else if (event instanceof MemberRemovedEvent
 				|| (event.evidence().restarted() && !member.equals(this.lastRestarted))) {
-			log(new ChangeKind(null, member.status(), event instanceof MemberRemovedEvent), member, event.evidence());
+			log(new ChangeKind(null, member.status(), event instanceof MemberRemovedEvent), event);
 		}
 		this.lastRestarted = event.evidence().restarted() ? member : null;
 	}
 
-	private void log(ChangeKind kind, Member member, Evidence evidence) {
+	/** A member that was already dead when this node learned of it is no news. */
+	private static boolean isDeath(MembershipEvent event) {
+		return event instanceof MemberStatusChangedEvent change && change.member().status() == MemberStatus.DEAD
+				&& (change.previous() == MemberStatus.ALIVE || change.previous() == MemberStatus.SUSPECT);
+	}
+
+	private void log(ChangeKind kind, MembershipEvent event) {
+		Member member = event.member();
+		Evidence evidence = event.evidence();
 		logSummaries();
-		Level level = this.bursts.computeIfAbsent(kind, Burst::new).count(member.uri());
+		Level level = this.bursts.computeIfAbsent(isDeath(event) ? DEATH : kind, Burst::new).count(member.uri());
 		if (!logger.isEnabledForLevel(level)) {
 			return;
 		}
@@ -169,15 +181,24 @@ public final class MemberChangeLogger {
 		}
 
 		/**
-		 * Counts a change and returns its log level: INFO for the first changes in the
-		 * window, and DEBUG for the later ones, which the summary reports.
+		 * Counts a change and returns its log level, which is DEBUG after the first
+		 * changes in the window.
 		 */
 		Level count(MemberUri member) {
 			this.count++;
-			if (this.count > MAX_LINES_PER_WINDOW && this.summarized.size() < MAX_LISTED_MEMBERS) {
+			if (this.count > unsummarized() && this.summarized.size() < MAX_LISTED_MEMBERS) {
 				this.summarized.add(member);
 			}
-			return (this.count > MAX_LINES_PER_WINDOW) ? Level.DEBUG : Level.INFO;
+			return (this.count > MAX_LINES_PER_WINDOW) ? Level.DEBUG
+					: ((this.count <= unsummarized()) ? level() : Level.INFO);
+		}
+
+		private int unsummarized() {
+			return this.kind.equals(DEATH) ? 1 : MAX_LINES_PER_WINDOW;
+		}
+
+		private Level level() {
+			return this.kind.equals(DEATH) ? Level.WARN : Level.INFO;
 		}
 
 		/**
@@ -186,10 +207,10 @@ public final class MemberChangeLogger {
 		 */
 		boolean closeIfOlderThan(long nanos) {
 			boolean hasEnded = MemberChangeLogger.this.nanoTime.getAsLong() - this.startNanos >= nanos;
-			int more = this.count - MAX_LINES_PER_WINDOW;
+			int more = this.count - unsummarized();
 			if (hasEnded && more > 0) {
 				this.kind
-					.describe(logger.atInfo()
+					.describe(logger.atLevel(level())
 						.addKeyValue("membership.members", more)
 						.addKeyValue("membership.status", this.kind.status().displayName()))
 					.log("{} more members {}: {}{}", more, this.kind, this.summarized,

@@ -338,8 +338,9 @@ final class SimulatedMember implements ProtocolEnvironment {
 
 	@Override
 	public void notifyChange(Supplier<MembershipEvent> event) {
-		if (this.started) {
-			this.log.log(event);
+		// Creating each event only to find the deaths would slow large simulations down
+		if (this.started && MemberChangeLogger.logsAllChanges()) {
+			this.log.log(event.get());
 		}
 		this.simulation.publish(this.number, event);
 	}

@@ -97,6 +97,20 @@ class FinishingMemberTests {
 	}
 
 	@Test
+	void onlyMessagesThatWereSentToItAloneFailWhenItStops() {
+		recordEventsAndMessages(this.finishing);
+		this.staying.messages().publishToOthers("news", bytes("first"));
+		this.finishing.announceLeave();
+		this.cluster.run(1);
+		this.finishing.crash();
+		this.cluster.network().run(Duration.ofMillis(10));
+		this.staying.messages().publishToOthers("news", bytes("published"));
+		this.staying.messages().send(uri(this.finishing), "news", bytes("sent"));
+		this.cluster.run(30);
+		assertThat(this.staying.messages().statistics().failures().values()).containsExactly(1L);
+	}
+
+	@Test
 	void lastEventArrivesAlthoughItsReceiverMustFirstProveItFresh() {
 		List<String> received = recordEventsAndMessages(this.staying);
 		this.finishing.announceLeave();

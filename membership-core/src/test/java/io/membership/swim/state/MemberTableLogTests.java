@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -98,6 +99,38 @@ class MemberTableLogTests {
 	}
 
 	@Test
+	void deathIsAWarningUnlessTheMemberWasNeverSeenAlive() {
+		this.table.apply(rumor(uri(9), MemberStatus.DEAD, 1), EVIDENCE);
+		this.table.apply(rumor(uri(2), MemberStatus.DEAD, 1), EVIDENCE);
+		this.environment.time().advance(Duration.ofSeconds(10));
+		written().logSummaries();
+		assertThat(warnings()).singleElement().asString().startsWith("member=" + uri(2) + " status=dead was=alive");
+	}
+
+	@Test
+	void lostZoneCausesTwoWarnings() {
+		IntStream.range(100, 200).forEach((number) -> this.table.apply(alive(number), EVIDENCE));
+		IntStream.range(100, 150)
+			.forEach((number) -> this.table.apply(rumor(uri(number), MemberStatus.SUSPECT, 1), EVIDENCE));
+		IntStream.range(100, 200)
+			.forEach((number) -> this.table.apply(rumor(uri(number), MemberStatus.DEAD, 1), EVIDENCE));
+		written();
+		this.environment.time().advance(Duration.ofSeconds(10));
+		written().logSummaries();
+		assertThat(warnings()).hasSize(2)
+			.last()
+			.asString()
+			.startsWith("99 more members status=dead was=live: [" + uri(101));
+	}
+
+	private List<String> warnings() {
+		return lines().stream()
+			.filter((line) -> line.getLevel() == Level.WARN)
+			.map(ILoggingEvent::getFormattedMessage)
+			.toList();
+	}
+
+	@Test
 	void massJoinIsSummarized() {
 		for (int number = 100; number < 1100; number++) {
 			this.table.apply(alive(number), EVIDENCE);
@@ -181,7 +214,7 @@ class MemberTableLogTests {
 	/** Passes the table's new events to the log, as a node does. */
 	private MemberChangeLogger written() {
 		List<MembershipEvent> events = this.environment.events();
-		events.subList(this.written, events.size()).forEach((event) -> this.memberLog.log(() -> event));
+		events.subList(this.written, events.size()).forEach(this.memberLog::log);
 		this.written = events.size();
 		return this.memberLog;
 	}
