@@ -58,6 +58,8 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private final EvictionHistories histories;
 
+	private static final String STOPPED = "this instance has stopped. Let the shutdown wait for the threads that evict";
+
 	private final ConfigurableApplicationContext context;
 
 	private final ClusterEventTracing tracing;
@@ -232,7 +234,13 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	void finish() {
 		flush();
 		setRunning(false);
-		reportUnsent(takeUncounted());
+		reportUnsent();
+	}
+
+	/** Needs no other bean, so it also works if the startup has failed early. */
+	void reportUnsent() {
+		// Spring destroys the beans of a failed startup without closing the context
+		reportUnsent(takeUncounted(), this.context.isClosed() ? STOPPED : "the application failed to start");
 	}
 
 	private void flush() {
@@ -254,7 +262,8 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		Map<String, Long> counts = takeUncounted();
 		counts.keySet().removeAll(unsent);
 		counts.forEach((cache, count) -> this.meters.countEvictions(cache, "sent", count));
-		reportUnsent(unsent.stream().collect(Collectors.toMap(Function.identity(), (cache) -> 1L)));
+		reportUnsent(unsent.stream().collect(Collectors.toMap(Function.identity(), (cache) -> 1L)),
+				"the cluster has too many events, and this instance stops");
 	}
 
 	private void await(BooleanSupplier isDone) {
@@ -265,11 +274,10 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		}
 	}
 
-	private void reportUnsent(Map<String, Long> counts) {
+	private void reportUnsent(Map<String, Long> counts, String cause) {
 		if (!counts.isEmpty()) {
-			this.unsentWarning.warn("Evictions from the caches {} were not sent, because this instance has stopped or "
-					+ "the cluster has too many events. Other instances may keep stale values. Let the shutdown "
-					+ "wait for the threads that evict.", counts.keySet());
+			this.unsentWarning.warn("Evictions from the caches {} were not sent, because {}. Other instances may keep "
+					+ "stale values.", counts.keySet(), cause);
 			counts.forEach((cache, count) -> this.meters.countEvictions(cache, "unsent", count));
 		}
 	}

@@ -101,8 +101,11 @@ public final class MembershipCacheAutoConfiguration {
 	@ConditionalOnMissingBean
 	CacheEvictionPublisher membershipEvictionMail(ObjectProvider<Membership> membership, NodeTimer timer,
 			EvictionHistories histories, AbstractApplicationContext context, ClusterEventTracing tracing,
-			CacheMeters meters) {
-		return new CacheEvictionPublisher(membership, timer, histories, context, tracing, meters);
+			CacheMeters meters, FinalActions finalActions) {
+		CacheEvictionPublisher publisher = new CacheEvictionPublisher(membership, timer, histories, context, tracing,
+				meters);
+		finalActions.add(publisher::reportUnsent);
+		return publisher;
 	}
 
 	@Bean("membership.evictions")

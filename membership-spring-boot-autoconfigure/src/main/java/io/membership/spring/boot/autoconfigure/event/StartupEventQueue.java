@@ -78,7 +78,9 @@ final class StartupEventQueue implements ApplicationListener<ApplicationContextE
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-		this.queue.forEach((event) -> event.discard("The application has stopped"));
+		// Spring destroys the beans of a failed startup without closing the context
+		String reason = this.context.isClosed() ? "The application has stopped" : "The application failed to start";
+		this.queue.forEach((event) -> event.discard(reason));
 		this.queue.clear();
 	}
 

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
+import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -41,7 +42,13 @@ public record CounterDefinition(String name, String description, List<String> ta
 
 	/** Works like {@link #increment}, but adds the given amount. */
 	public void add(BeanFactory beans, long amount, String... tagValues) {
-		beans.getBeanProvider(Sink.class).forEach((sink) -> sink.add(this, amount, tagValues));
+		try {
+			beans.getBeanProvider(Sink.class).forEach((sink) -> sink.add(this, amount, tagValues));
+		}
+		catch (BeanCreationNotAllowedException ex) {
+			// The startup has failed before the meters existed, so nothing would publish
+			// them
+		}
 	}
 
 	/**
