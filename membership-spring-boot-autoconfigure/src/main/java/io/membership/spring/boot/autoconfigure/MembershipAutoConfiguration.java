@@ -5,6 +5,7 @@ import java.util.List;
 import io.membership.Membership;
 import io.membership.MembershipObserver;
 import io.membership.Seed;
+import io.membership.SeedProvider;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.node.BeanRenamingPostProcessor;
 import io.membership.spring.boot.autoconfigure.internal.node.DnsSrvRuntimeHints;
@@ -15,6 +16,7 @@ import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptio
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -94,8 +96,12 @@ public final class MembershipAutoConfiguration {
 	@ConditionalOnMissingBean
 	MembershipLifecycle membershipLifecycle(Platform platform, Membership membership, MembershipProperties properties,
 			MembershipConnectionDetails connectionDetails, MembershipEventPublisher publisher,
-			ConfigurableEnvironment environment) {
-		return new MembershipLifecycle(platform, membership, properties, connectionDetails, publisher, environment);
+			ConfigurableEnvironment environment, ListableBeanFactory beans) {
+		MembershipLifecycle lifecycle = new MembershipLifecycle(platform, membership, properties, connectionDetails,
+				publisher, environment);
+		lifecycle.addSeedProviders(
+				BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, SeedProvider.class, true, false));
+		return lifecycle;
 	}
 
 }

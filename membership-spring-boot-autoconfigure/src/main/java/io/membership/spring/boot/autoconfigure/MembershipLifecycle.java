@@ -3,7 +3,9 @@ package io.membership.spring.boot.autoconfigure;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.membership.InvalidPayloadException;
 import io.membership.MemberUri;
@@ -11,6 +13,7 @@ import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MembershipState;
 import io.membership.NoAdvertisableAddressException;
+import io.membership.SeedProvider;
 import io.membership.UnroutableAddressException;
 import io.membership.net.AdvertisedHostValidator;
 import io.membership.net.Platform;
@@ -21,12 +24,14 @@ import io.membership.spring.boot.autoconfigure.internal.node.LocalMembershipPort
 import io.membership.spring.boot.autoconfigure.internal.node.MembershipFactory;
 import io.membership.spring.boot.autoconfigure.internal.node.StoppedNodeTcpPortRecord;
 import io.membership.spring.boot.autoconfigure.internal.property.AdvertisedHostConfigurer;
+import io.membership.spring.boot.autoconfigure.internal.property.IgnoredKeyCheck;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
 
 /**
  * {@link SmartLifecycle} that joins the cluster just before the application is ready, and
@@ -48,6 +53,12 @@ public final class MembershipLifecycle implements SmartLifecycle {
 	private final AdvertisedHostConfigurer advertisedHost;
 
 	private final int phase;
+
+	/** Whether a key is set, which a node may use only to decrypt. */
+	private final boolean hasKeyProperty;
+
+	/** The sources of seeds other than the listed ones, for the startup log line. */
+	private final List<String> seedSources = new ArrayList<>();
 
 	private final MembershipConnectionDetails connectionDetails;
 
@@ -75,13 +86,31 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		this.membership = membership;
 		this.advertisedHost = AdvertisedHostConfigurer.of(properties);
 		this.phase = properties.getLifecycle().getPhase();
+		this.hasKeyProperty = StringUtils.hasLength(properties.getEncryption().getKey())
+				|| !properties.getEncryption().getKeys().isEmpty();
+		if (properties.getBroadcast().isEnabled()) {
+			this.seedSources.add("broadcast");
+		}
+		if (properties.getSnapshotFile() != null) {
+			this.seedSources.add("snapshot file");
+		}
 		this.connectionDetails = connectionDetails;
 		this.publisher = publisher;
 		this.environment = environment;
 	}
 
+	/** Names the {@link SeedProvider} beans in the startup log line. */
+	void addSeedProviders(String... beanNames) {
+		for (String name : beanNames) {
+			this.seedSources.add(name.equals("membership.jdbcSeedProvider") ? "database" : "bean " + name);
+		}
+	}
+
 	@Override
 	public void start() {
+		if (!this.hasKeyProperty && !this.membership.isEncrypted()) {
+			IgnoredKeyCheck.check(this.environment);
+		}
 		StoppedNodeTcpPortRecord.clear(this.environment);
 		this.advertisedHost.checkResolves(this.platform.names());
 		this.publisher.start();
@@ -144,7 +173,11 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		logger.info(
 				"Membership node started: bound={} advertised={} resolved={} seeds={} version={} commit={} cipher={}",
 				bound, self, resolved.stream().map(InetAddress::getHostAddress).toList(),
-				this.connectionDetails.getSeeds(), LibraryBuild.VERSION, LibraryBuild.COMMIT, cipher);
+				Stream
+					.concat(this.connectionDetails.getSeeds().stream(),
+							this.seedSources.stream().map((source) -> "(" + source + ")"))
+					.toList(),
+				LibraryBuild.VERSION, LibraryBuild.COMMIT, cipher);
 		if (!resolved.isEmpty() && resolved.stream().noneMatch(check::isOwn)) {
 			logger.warn("The advertised host {} does not resolve to an address of this machine, so other members "
 					+ "may be unable to reach this node. Correct 'membership.advertise.host', or make sure that"

@@ -405,6 +405,13 @@ class MembershipAutoConfigurationTests {
 	}
 
 	@Test
+	void startupLineNamesTheSourcesOfSeeds(CapturedOutput output) {
+		this.contextRunner.withBean("registry", SeedProvider.class, () -> List::of)
+			.withBean("membership.jdbcSeedProvider", SeedProvider.class, () -> List::of)
+			.run((context) -> assertThat(output).contains("seeds=[(bean registry), (database)]"));
+	}
+
+	@Test
 	void startupLineListsTheAddressesOfTheAdvertisedHost(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.advertise.host=localhost")
 			.run((context) -> assertThat(output).containsPattern("advertised=localhost:\\d+ resolved=\\[.*127.0.0.1"));

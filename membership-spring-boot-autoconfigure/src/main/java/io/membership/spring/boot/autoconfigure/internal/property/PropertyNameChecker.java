@@ -214,7 +214,7 @@ public final class PropertyNameChecker {
 			.orElse(null);
 	}
 
-	private boolean isKnown(String lowerCase, boolean isVariable) {
+	boolean isKnown(String lowerCase, boolean isVariable) {
 		return this.known.stream().anyMatch((property) -> property.matches(lowerCase, isVariable));
 	}
 
@@ -273,7 +273,7 @@ public final class PropertyNameChecker {
 	 * Returns the known property that is most similar to a name, or {@code null} if none
 	 * is similar enough.
 	 */
-	private @Nullable String findSimilarProperty(String lowerCase, boolean isVariable) {
+	@Nullable String findSimilarProperty(String lowerCase, boolean isVariable) {
 		String letters = letters(lowerCase);
 		return this.known.stream()
 			.filter((property) -> property.isPrefixOf(lowerCase, isVariable)
