@@ -3,11 +3,16 @@ package io.membership.spring.boot.autoconfigure.metrics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
 
 import io.membership.Member;
+import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
@@ -16,8 +21,9 @@ import io.micrometer.core.instrument.Clock;
 
 /**
  * Counts how often each member has recently rejoined after a crash or a period of being
- * unreachable. A return after a graceful leave is a deployment, and does not count.
- * Thread-safe.
+ * unreachable. A return after a graceful leave is a deployment, and does not count. Nor
+ * does a member's return if this node has lost at least as many members as it kept,
+ * because this node was then probably cut off itself. Thread-safe.
  */
 final class RejoinCounter {
 
@@ -34,19 +40,41 @@ final class RejoinCounter {
 	 */
 	private static final int MIN_REPORTED_REJOINS = 2;
 
+	/** The time in which a node notices all deaths that one partition causes. */
+	private static final Duration PARTITION_WINDOW = Duration.ofMinutes(1);
+
 	private final Clock clock;
 
 	/** The rejoins of each member. Members are ordered by their first rejoin. */
 	private final Map<MemberUri, Deque<Rejoin>> rejoins = new LinkedHashMap<>();
 
-	RejoinCounter(Clock clock) {
+	/** When each member died that is still dead, within the partition window. */
+	private final Map<MemberUri, Long> recentDeaths = new HashMap<>();
+
+	/** The dead members that this node lost while it was probably cut off. */
+	private final Set<MemberUri> excused = new HashSet<>();
+
+	/** Counts the alive members, including this node. */
+	private final LongSupplier aliveMembers;
+
+	RejoinCounter(Clock clock, LongSupplier aliveMembers) {
+		this.aliveMembers = aliveMembers;
 		this.clock = clock;
 	}
 
 	/** Processes an event, and returns whether it was counted as a rejoin. */
 	synchronized boolean add(MembershipEvent event) {
 		Member member = event.member();
-		if (member.status() != MemberStatus.ALIVE || !(wasGone(event) || event.evidence().restarted())) {
+		if (member.status() == MemberStatus.DEAD && event instanceof MemberStatusChangedEvent change) {
+			onDeath(change);
+			return false;
+		}
+		boolean isExcused = !event.evidence().restarted() && this.excused.contains(member.uri());
+		if (member.status() != MemberStatus.DEAD || event instanceof MemberRemovedEvent) {
+			this.recentDeaths.remove(member.uri());
+			this.excused.remove(member.uri());
+		}
+		if (member.status() != MemberStatus.ALIVE || isExcused || !(wasGone(event) || event.evidence().restarted())) {
 			return false;
 		}
 		evictExpired();
@@ -60,6 +88,18 @@ final class RejoinCounter {
 		history.removeIf((rejoin) -> rejoin.incarnation() == member.incarnation() || isExpired(rejoin));
 		history.addLast(new Rejoin(member.incarnation(), this.clock.monotonicTime(), isGraceful));
 		return !isGraceful;
+	}
+
+	private void onDeath(MemberStatusChangedEvent change) {
+		if (change.previous() == null) {
+			return;
+		}
+		long now = this.clock.monotonicTime();
+		this.recentDeaths.values().removeIf((time) -> now - time > PARTITION_WINDOW.toNanos());
+		this.recentDeaths.put(change.member().uri(), now);
+		if (this.recentDeaths.size() >= this.aliveMembers.getAsLong()) {
+			this.excused.addAll(this.recentDeaths.keySet());
+		}
 	}
 
 	private static boolean wasGone(MembershipEvent event) {

@@ -132,6 +132,8 @@ class PerMemberGaugesTests {
 
 	@Test
 	void reportsFlappingMember() {
+		change(SELF, MemberStatus.ALIVE);
+		change(MemberUri.parse("third:3301"), MemberStatus.ALIVE);
 		change(OTHER, MemberStatus.DEAD);
 		change(OTHER, MemberStatus.ALIVE);
 		assertThat(gauges("membership.member.returns")).isEmpty();

@@ -16,6 +16,8 @@ import io.membership.MembershipEvent;
 import io.micrometer.core.instrument.MockClock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +32,9 @@ class RejoinCounterTests {
 
 	private final MockClock clock = new MockClock();
 
-	private final RejoinCounter rejoins = new RejoinCounter(this.clock);
+	private long alive = 2;
+
+	private final RejoinCounter rejoins = new RejoinCounter(this.clock, () -> this.alive);
 
 	@Test
 	void repeatedlyFailingMemberIsFlapping() {
@@ -41,6 +45,25 @@ class RejoinCounterTests {
 		}
 		assertThat(this.rejoins.count(LOOPING)).isEqualTo(14);
 		assertThat(this.rejoins.flappingMembers()).containsExactly(LOOPING);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "2, false, 0", "3, false, 1", "2, true, 1" })
+	void returnCountsOnlyAfterARestartIfThisNodeKeptNoMajority(long kept, boolean hasRestarted, int count) {
+		this.alive = kept + 1;
+		this.rejoins.add(status(1, MemberStatus.SUSPECT, MemberStatus.DEAD));
+		this.alive = kept;
+		this.rejoins.add(new MemberStatusChangedEvent(
+				new Member(MemberUri.parse("b:3301"), MemberStatus.DEAD, 1, Map.of(), Instant.EPOCH, null, null, null),
+				MemberStatus.SUSPECT, GOSSIP));
+		this.rejoins
+			.add(status(2, MemberStatus.DEAD, MemberStatus.ALIVE, hasRestarted ? GOSSIP.afterRestart() : GOSSIP));
+		assertThat(this.rejoins.count(LOOPING)).isEqualTo(count);
+
+		this.clock.add(Duration.ofMinutes(2));
+		this.rejoins.add(status(2, MemberStatus.SUSPECT, MemberStatus.DEAD));
+		this.rejoins.add(status(3, MemberStatus.DEAD, MemberStatus.ALIVE));
+		assertThat(this.rejoins.count(LOOPING)).as("after a failure of this member alone").isEqualTo(count + 1);
 	}
 
 	@Test
