@@ -12,10 +12,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,6 +57,36 @@ class RollingDeploymentTests {
 			deployment.stopLoad();
 			assertThat(deployment.ledger().calls()).isPositive();
 			assertThat(deployment.ledger().failures()).isEmpty();
+		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void busyDeploymentLogsNoWarningAndCountsNoFailure(CapturedOutput output) {
+		List<BusyInstance> all = new ArrayList<>();
+		List<BusyInstance> running = new ArrayList<>();
+		try {
+			for (int i = 0; i < 7; i++) {
+				BusyInstance started = new BusyInstance(running);
+				all.add(started);
+				running.add(started);
+				started.awaitMessages(2000 * (running.size() - 1));
+				if (running.size() > 3) {
+					running.remove(0).close();
+				}
+			}
+			// A sender notices within a second that a connection is no longer needed
+			running.get(0).awaitMessages(10_000);
+			assertThat(all).allSatisfy((instance) -> assertThat(instance.failures()).isNotEmpty()
+				.allSatisfy((meter, count) -> assertThat(count).as(meter).isZero()));
+			assertThat(running.get(0).receivedEvictions()).isGreaterThan(5000);
+			// The instances share this process, which a busy machine may pause
+			assertThat(output.getAll().lines()).filteredOn((line) -> line.matches(".* (WARN|ERROR) .*"))
+				.filteredOn((line) -> !line.contains("This process was paused"))
+				.isEmpty();
+		}
+		finally {
+			running.forEach(BusyInstance::close);
 		}
 	}
 
