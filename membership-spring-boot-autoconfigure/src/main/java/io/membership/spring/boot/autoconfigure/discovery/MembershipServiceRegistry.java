@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -49,6 +51,9 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	private boolean callable;
 
 	private boolean warnedAboutPodName;
+
+	/** The host that was last checked for use in URLs, so that each host warns once. */
+	private @Nullable String checkedHost;
 
 	private Runnable withdrawalListener = () -> {
 	};
@@ -161,6 +166,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 		description.publishTo(this.membership);
 		setCallable(description.isCallableByAnyProtocol());
 		warnIfPodNameIsPublished(description);
+		warnIfHttpClientsRejectHost(description);
 	}
 
 	private void warnIfPodNameIsPublished(ServiceDescription description) {
@@ -174,6 +180,33 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 					+ "the advertised host by default, and callers cache the address of a name. After the pod is "
 					+ "replaced, their calls go to the old address and can hang. Set 'membership.discovery.host' "
 					+ "to the pod's IP address (status.podIP).", description.service(), host);
+		}
+	}
+
+	private void warnIfHttpClientsRejectHost(ServiceDescription description) {
+		if (description.port() == null) {
+			return;
+		}
+		String host = description.application(this.membership.myself().uri()).host();
+		if (!host.equals(this.checkedHost) && !isValidInUrl(host)) {
+			logger.warn("This instance publishes a host name that HTTP clients reject, so calls to it can fail: "
+					+ "service={} host={}. In a URL, a host name has only letters, digits, hyphens and dots, and its "
+					+ "last part starts with a letter. Set 'membership.discovery.host' to such a name or to an IP "
+					+ "address.", description.service(), host);
+		}
+		this.checkedHost = host;
+	}
+
+	/**
+	 * Returns whether {@link URI}, from which HTTP clients take the host, accepts a host.
+	 * It is stricter than DNS and the cluster protocol, which allow an underscore.
+	 */
+	private static boolean isValidInUrl(String host) {
+		try {
+			return new URI("http", host, null, null).getHost() != null;
+		}
+		catch (URISyntaxException ex) {
+			return false;
 		}
 	}
 

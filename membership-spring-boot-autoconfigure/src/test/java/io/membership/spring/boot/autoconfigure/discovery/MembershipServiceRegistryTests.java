@@ -29,6 +29,8 @@ class MembershipServiceRegistryTests {
 
 	private static final String POD_NAME_WARNING = "publishes its pod's DNS name";
 
+	private static final String REJECTED_HOST_WARNING = "a host name that HTTP clients reject";
+
 	private final Membership membership = Membership.builder().advertise("web.example.com", 3301).build();
 
 	private final MembershipDiscoveryProperties properties = new MembershipDiscoveryProperties();
@@ -151,6 +153,48 @@ class MembershipServiceRegistryTests {
 		this.environment.setProperty("local.server.port", "8080");
 		registered.republish();
 		assertThat(output).contains(POD_NAME_WARNING);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "shop_orders_1", "orders.shop_default", "orders.1a" })
+	void publishesAHostThatHttpClientsRejectWithOneWarning(String host, CapturedOutput output) {
+		MembershipServiceRegistry registered = registerAdvertising(host);
+		registered.setReady(true);
+		assertThat(registered.<String>getStatus(this.registration)).isEqualTo("UP");
+		assertThat(output).containsOnlyOnce(REJECTED_HOST_WARNING)
+			.contains("service=orders host=" + host, "Set 'membership.discovery.host'");
+	}
+
+	@Test
+	void warnsIfTheDiscoveryHostChangesToOneThatHttpClientsReject(CapturedOutput output) {
+		MembershipServiceRegistry registered = registerAdvertising("10.0.0.7");
+		this.properties.setHost("shop_web");
+		registered.republish();
+		assertThat(output).containsOnlyOnce(REJECTED_HOST_WARNING).contains("host=shop_web");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "10.0.0.7", "fd00::5", "shop-orders-1", "3f2a9c1b7d4e", "Orders.example.com" })
+	void doesNotWarnAboutAHostThatHttpClientsAccept(String host, CapturedOutput output) {
+		registerAdvertising(host);
+		assertThat(output).doesNotContain(REJECTED_HOST_WARNING);
+	}
+
+	@Test
+	void doesNotWarnAboutARejectedHostIfCallsUseAnotherHost(CapturedOutput output) {
+		this.properties.setHost("10.0.0.7");
+		registerAdvertising("shop_orders_2");
+		assertThat(output).doesNotContain(REJECTED_HOST_WARNING);
+	}
+
+	@Test
+	void warnsAboutARejectedHostOnlyWhenTheInstanceHasAPort(CapturedOutput output) {
+		this.environment.setProperty("local.server.port", "0");
+		MembershipServiceRegistry registered = registerAdvertising("shop_orders_3");
+		assertThat(output).doesNotContain(REJECTED_HOST_WARNING);
+		this.environment.setProperty("local.server.port", "8080");
+		registered.republish();
+		assertThat(output).contains(REJECTED_HOST_WARNING);
 	}
 
 	private MembershipServiceRegistry registerAdvertising(String host) {
