@@ -49,6 +49,13 @@ class MonitoringTests {
 
 	private static final Pattern MATCHER = Pattern.compile("(\\w+)(?:=~|=)\"([^\"]*)\"");
 
+	/**
+	 * Meters that appear when a feature is first used. {@code ExclusiveMonitoringTests}
+	 * and {@code GrafanaDashboardTests} check their names.
+	 */
+	private static final Pattern METERS_OF_UNUSED_FEATURES = Pattern
+		.compile("membership_(exclusive|ownership|cluster_events|cache|loadbalancer|messaging_stream)_");
+
 	/** Labels that Prometheus adds when it scrapes. */
 	private static final Set<String> SCRAPE_LABELS = Set.of("job", "instance");
 
@@ -84,8 +91,7 @@ class MonitoringTests {
 		JsonNode dashboard = JsonMapper.shared().readTree(Files.readString(FILES.resolve("grafana-dashboard.json")));
 		List<String> expressions = Stream
 			.concat(dashboard.findValuesAsString("expr").stream(), dashboard.findValuesAsString("definition").stream())
-			// This instance has no exclusive job; ExclusiveMonitoringTests checks these
-			.filter((expression) -> !expression.contains("membership_exclusive_"))
+			.filter(METERS_OF_UNUSED_FEATURES.asPredicate().negate())
 			.toList();
 
 		assertThat(expressions).hasSizeGreaterThan(20);
@@ -95,7 +101,7 @@ class MonitoringTests {
 	@Test
 	void thePanelsOfTheDashboardDoNotOverlap() throws IOException {
 		JsonNode dashboard = JsonMapper.shared().readTree(Files.readString(FILES.resolve("grafana-dashboard.json")));
-		boolean[][] taken = new boolean[100][24];
+		boolean[][] taken = new boolean[200][24];
 		for (JsonNode panel : dashboard.get("panels")) {
 			JsonNode place = panel.get("gridPos");
 			for (int y = place.get("y").asInt(); y < place.get("y").asInt() + place.get("h").asInt(); y++) {
