@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.membership.CidrBlock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +83,31 @@ public final class LocalNetworkInterfaces {
 			.min(Comparator.comparing(LocalNetworkInterfaces::isContainerBridge)
 				.thenComparing((local) -> !(local.address() instanceof Inet4Address)))
 			.map((local) -> withoutScope(local.address()));
+	}
+
+	/**
+	 * Returns the network to which an address of this host is attached.
+	 * @param local an address of this host
+	 * @return the network, or empty if it is unknown or consists of only this address
+	 */
+	public static Optional<CidrBlock> networkOf(InetAddress local) {
+		return interfaces().stream()
+			.flatMap((networkInterface) -> networkInterface.getInterfaceAddresses().stream())
+			.filter((address) -> local.equals(address.getAddress()))
+			.findFirst()
+			.flatMap((address) -> networkOf(local, address.getNetworkPrefixLength()));
+	}
+
+	static Optional<CidrBlock> networkOf(InetAddress address, int prefixLength) {
+		byte[] bytes = address.getAddress();
+		int bits = bytes.length * Byte.SIZE;
+		if (prefixLength <= 0 || prefixLength >= bits) {
+			return Optional.empty();
+		}
+		for (int bit = prefixLength; bit < bits; bit++) {
+			bytes[bit / Byte.SIZE] &= (byte) ~(0x80 >> (bit % Byte.SIZE));
+		}
+		return Optional.of(CidrBlock.parse(addressOf(bytes).getHostAddress() + "/" + prefixLength));
 	}
 
 	private static boolean isAdvertisable(InetAddress address) {
@@ -151,8 +177,12 @@ public final class LocalNetworkInterfaces {
 	 * name is meaningless on other hosts.
 	 */
 	static InetAddress withoutScope(InetAddress address) {
+		return addressOf(address.getAddress());
+	}
+
+	private static InetAddress addressOf(byte[] bytes) {
 		try {
-			return InetAddress.getByAddress(address.getAddress());
+			return InetAddress.getByAddress(bytes);
 		}
 		catch (UnknownHostException ex) {
 			throw new IllegalArgumentException(

@@ -38,6 +38,7 @@ import io.membership.net.AddressBook;
 import io.membership.net.DatagramPort;
 import io.membership.net.HostAddressSnapshot;
 import io.membership.net.LifelinePort;
+import io.membership.net.LocalNetworkInterfaces;
 import io.membership.net.NodeAddressManager;
 import io.membership.net.PacketSourceFilter;
 import io.membership.net.Platform;
@@ -211,7 +212,8 @@ final class RunningNode {
 
 			OwnAddressMonitor ownAddressMonitor = new OwnAddressMonitor(addressManager, this.addressBook,
 					new HostAddressSnapshot.Refresher(platform, this.loop), memberList, this::isTarantoolMode,
-					new AdvertisedRouteWarning(this::sourceAddressFor), this::uriChanged);
+					new AdvertisedRouteWarning(this::sourceAddressFor, LocalNetworkInterfaces::networkOf),
+					this::uriChanged);
 			MemberChangeHandler memberChanges = new MemberChangeHandler(memberList, this.addressBook,
 					this.rejectedSenders, this.tcpFallback, lossDetector, this.lifelines, this.encryption,
 					this.changeLogger, listeners);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class MultihomedHostFaults {
 
 	@Test
-	void nodeThatChoseTheAddressOfTheVpnNamesTheOtherAddress() throws Exception {
+	void nodeThatChoseTheAddressOfTheVpnNamesTheOtherNetwork() throws Exception {
 		try (NamespaceCluster nodes = new NamespaceCluster()) {
 			NamespaceHost host = nodes.host(2);
 			host.ip("link", "add", "lan", "index", "1000000", "type", "veth", "peer", "name", "switch");
@@ -20,7 +20,7 @@ class MultihomedHostFaults {
 			host.ip("link", "set", "switch", "up");
 			MemberUri chosen = NamespaceCluster.uri(host);
 			nodes.start(host, chosen, nodes.command(chosen, "host=", "seeds=10.8.0.1:3301"));
-			nodes.output().await(chosen, "set membership.advertise.host=10.8.0.2", NamespaceCluster.TIMEOUT);
+			nodes.output().await(chosen, "set membership.advertise.network=10.8.0.0/24", NamespaceCluster.TIMEOUT);
 		}
 	}
 

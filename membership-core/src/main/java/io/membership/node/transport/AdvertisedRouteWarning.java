@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
+import io.membership.CidrBlock;
 import io.membership.MemberUri;
+import io.membership.net.IpLiterals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Warns once that a node chose to advertise another address than the one from which its
- * host reaches the cluster, such as the address of a VPN's or a virtual machine's
- * adapter. Many multihomed hosts work that way, so only a node that gets no response
- * checks this. Confined to the protocol thread.
+ * host reaches the cluster, such as the address of a VPN's adapter or of a container's
+ * second network. Many multihomed hosts work that way, so only a node that gets no
+ * response checks this. Confined to the protocol thread.
  */
 public final class AdvertisedRouteWarning {
 
@@ -22,13 +24,18 @@ public final class AdvertisedRouteWarning {
 
 	private final Function<InetSocketAddress, Optional<InetAddress>> routes;
 
+	private final Function<InetAddress, Optional<CidrBlock>> networks;
+
 	private boolean hasWarned;
 
 	/**
 	 * Creates the warning of one node.
 	 * @param routes returns the local address from which the host reaches a destination
+	 * @param networks returns the network of a local address
 	 */
-	public AdvertisedRouteWarning(Function<InetSocketAddress, Optional<InetAddress>> routes) {
+	public AdvertisedRouteWarning(Function<InetSocketAddress, Optional<InetAddress>> routes,
+			Function<InetAddress, Optional<CidrBlock>> networks) {
+		this.networks = networks;
 		this.routes = routes;
 	}
 
@@ -36,16 +43,23 @@ public final class AdvertisedRouteWarning {
 		if (this.hasWarned) {
 			return;
 		}
-		List<String> sources = silent.stream()
+		InetAddress advertised = IpLiterals.parse(self.host());
+		List<InetAddress> sources = silent.stream()
 			.flatMap((peer) -> this.routes.apply(peer).filter((source) -> leavesHost(source, peer)).stream())
-			.map((source) -> MemberUri.of(new InetSocketAddress(source, self.port())).host())
 			.toList();
-		if (!sources.isEmpty() && !sources.contains(self.host())) {
+		if (advertised != null && !sources.isEmpty() && !sources.contains(advertised)) {
 			this.hasWarned = true;
+			InetAddress source = sources.get(0);
+			String sourceHost = MemberUri.of(new InetSocketAddress(source, self.port())).host();
+			// A network that contains the advertised address could select it again
+			String setting = this.networks.apply(source)
+				.filter((network) -> !network.contains(advertised))
+				.map((network) -> "membership.advertise.network=" + network + ", which all replicas can share")
+				.orElse("membership.advertise.host=" + sourceHost);
 			logger
 				.warn("This node chose to advertise {}, but its host reaches the seeds from {}, and no member responds. "
-						+ "The advertised address may belong to a VPN or a virtual machine. If the members cannot reach it, "
-						+ "set membership.advertise.host={}", self.host(), sources.get(0), sources.get(0));
+						+ "The advertised address may belong to another container network, a VPN or a virtual machine. "
+						+ "If the members cannot reach it, set {}", self.host(), sourceHost, setting);
 		}
 	}
 

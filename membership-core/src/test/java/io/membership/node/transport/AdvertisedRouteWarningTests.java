@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
+import io.membership.CidrBlock;
 import io.membership.MemberUri;
 import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,10 @@ class AdvertisedRouteWarningTests {
 	@RegisterExtension
 	final CapturedLog log = new CapturedLog(AdvertisedRouteWarning.class);
 
-	private final AdvertisedRouteWarning warning = new AdvertisedRouteWarning((peer) -> Optional.of(LAN.getAddress()));
+	private Optional<CidrBlock> network = Optional.of(CidrBlock.parse("192.0.2.0/24"));
+
+	private final AdvertisedRouteWarning warning = new AdvertisedRouteWarning((peer) -> Optional.of(LAN.getAddress()),
+			(source) -> this.network);
 
 	@Test
 	void oneWarningNamesBothAddressesAndTheProperty() {
@@ -30,7 +34,20 @@ class AdvertisedRouteWarningTests {
 		this.warning.check(ON_VPN, List.of(SEED));
 		assertThat(this.log.messages()).singleElement()
 			.asString()
-			.contains("advertise 198.51.100.7", "membership.advertise.host=192.0.2.7");
+			.contains("advertise 198.51.100.7", "from 192.0.2.7", "membership.advertise.network=192.0.2.0/24");
+	}
+
+	@Test
+	void addressWithoutANetworkIsSuggestedAsTheHost() {
+		this.network = Optional.empty();
+		this.warning.check(ON_VPN, List.of(SEED));
+		assertThat(this.log.messages()).singleElement().asString().endsWith("membership.advertise.host=192.0.2.7");
+	}
+
+	@Test
+	void networkThatContainsTheAdvertisedAddressIsNotSuggested() {
+		this.warning.check(MemberUri.of("192.0.2.8", 3301), List.of(SEED));
+		assertThat(this.log.messages()).singleElement().asString().endsWith("membership.advertise.host=192.0.2.7");
 	}
 
 	@Test
