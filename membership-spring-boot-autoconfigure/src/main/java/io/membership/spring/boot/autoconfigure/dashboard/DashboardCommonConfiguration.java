@@ -1,11 +1,13 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.discovery.internal.balancing.LoadBalancerShareReporter;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.history.MembershipHistory;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -35,8 +37,10 @@ class DashboardCommonConfiguration {
 
 	@Bean("membership.dashboardFeed")
 	DashboardEventStream membershipDashboardFeed(Membership membership, MembershipHistory history,
-			MembershipDashboardProperties properties) {
-		return new DashboardEventStream(membership, history, properties, new SseFrameBuffer(MAX_FRAMES, MAX_BYTES));
+			MembershipDashboardProperties properties, ObjectProvider<MembershipProperties> nodeProperties) {
+		String clusterName = nodeProperties.getIfAvailable(MembershipProperties::new).getClusterName();
+		return new DashboardEventStream(membership, clusterName, history, properties,
+				new SseFrameBuffer(MAX_FRAMES, MAX_BYTES));
 	}
 
 }

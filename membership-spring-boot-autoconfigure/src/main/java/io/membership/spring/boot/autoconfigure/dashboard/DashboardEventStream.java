@@ -116,11 +116,11 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 
 	private @Nullable ScheduledExecutorService executor;
 
-	DashboardEventStream(Membership membership, MembershipHistory history, MembershipDashboardProperties properties,
-			SseFrameBuffer frames) {
+	DashboardEventStream(Membership membership, String clusterName, MembershipHistory history,
+			MembershipDashboardProperties properties, SseFrameBuffer frames) {
 		this.membership = membership;
 		this.history = history;
-		this.serializer = new DashboardStateSerializer(properties.getZoneKey());
+		this.serializer = new DashboardStateSerializer(clusterName, properties.getZoneKey());
 		this.maxClients = properties.getMaxClients();
 		this.frames = frames;
 		membership.subscribe(this);

@@ -17,6 +17,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipEvent;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.LibraryBuild;
 import io.membership.spring.boot.history.MembershipChange;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,8 @@ final class DashboardStateSerializer {
 	 */
 	private static final int MAX_TEXT_LENGTH = 64;
 
+	private final String clusterName;
+
 	private final String zoneKey;
 
 	/**
@@ -38,7 +41,8 @@ final class DashboardStateSerializer {
 	 */
 	private final Map<MemberUri, Instant> statusSince = new ConcurrentHashMap<>();
 
-	DashboardStateSerializer(String zoneKey) {
+	DashboardStateSerializer(String clusterName, String zoneKey) {
+		this.clusterName = clusterName;
 		this.zoneKey = zoneKey;
 	}
 
@@ -62,6 +66,11 @@ final class DashboardStateSerializer {
 		return json.object(() -> {
 			json.field("self", self.toString());
 			json.field("now", now.toEpochMilli());
+			if (removed == null) {
+				json.field("clusterName", this.clusterName);
+				json.field("version", LibraryBuild.VERSION);
+				json.field("commit", LibraryBuild.COMMIT);
+			}
 			json.array("members", () -> members.forEach((member) -> add(json, member)));
 			if (removed != null) {
 				json.array("removed", () -> removed.forEach((uri) -> json.value(uri.toString())));
@@ -141,6 +150,7 @@ final class DashboardStateSerializer {
 		json.field("unanswered", millis(diagnostics.unansweredFor()));
 		json.array("tcp", () -> diagnostics.byTcp().forEach((uri) -> json.value(uri.toString())));
 		json.array("strangers", () -> diagnostics.nonMembers().forEach((nonMember) -> add(json, nonMember)));
+		json.field("encrypted", diagnostics.encrypted());
 	}
 
 	private static void add(JsonWriter json, Stranger nonMember) {

@@ -11,7 +11,8 @@ import io.membership.Stranger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Diagnostics that show how reliable this node's member list is.
+ * Diagnostics that show how reliable this node's member list is, and whether its packets
+ * are protected.
  *
  * @param agreeing the number of other members with the same member list
  * @param differing the members with a different member list
@@ -20,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * is not isolated
  * @param nonMembers the non-members whose packets this node drops
  * @param byTcp the members that this node reaches over TCP
+ * @param encrypted whether this node encrypts the packets that it sends
  */
 record NodeDiagnostics(int agreeing, List<MemberUri> differing, boolean duplicateUri, @Nullable Duration unansweredFor,
-		List<Stranger> nonMembers, List<MemberUri> byTcp) {
+		List<Stranger> nonMembers, List<MemberUri> byTcp, boolean encrypted) {
 
 	static NodeDiagnostics of(Membership membership) {
 		Map<MemberUri, Boolean> agreement = membership.agreement();
@@ -34,7 +36,8 @@ record NodeDiagnostics(int agreeing, List<MemberUri> differing, boolean duplicat
 			.toList();
 		MembershipState state = membership.state();
 		return new NodeDiagnostics(agreement.size() - differing.size(), differing, state.duplicateUri(),
-				state.unansweredFor(), membership.strangers(), List.copyOf(membership.reachedByTcp()));
+				state.unansweredFor(), membership.strangers(), List.copyOf(membership.reachedByTcp()),
+				membership.isEncrypted());
 	}
 
 }

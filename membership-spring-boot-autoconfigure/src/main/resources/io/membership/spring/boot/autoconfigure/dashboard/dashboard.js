@@ -180,6 +180,8 @@
 		outlook = null;
 		freshFrom = Infinity;
 		allDirty = true;
+		setText($('cluster-name'), state.clusterName);
+		setText($('version'), 'version ' + state.version + ((state.commit === 'unknown') ? '' : ` (${state.commit})`));
 		apply(state);
 		pollExclusive();
 		pollShares();
@@ -265,7 +267,9 @@
 			changesDirty = false;
 			drawChanges();
 		}
+		hideEmptyColumns(list);
 		drawSelection();
+		drawEncryption();
 		drawDiagnostics(list);
 		drawOwner();
 		drawCounts(list);
@@ -448,6 +452,21 @@
 		setText(member.row.children[5], age(member));
 	}
 
+	/** For each column that can be empty, whether a member has a value in it. */
+	const OPTIONAL_COLUMNS = {
+		service: serviceOf,
+		zone: zoneOf,
+		started: (member) => isActive(member) && member.started,
+		since: (member) => member.since !== null,
+		rtt: hasRoundTrip
+	};
+
+	/** Considers all members instead of the visible rows, so that the columns stay in place during a search. */
+	function hideEmptyColumns(list) {
+		const empty = Object.keys(OPTIONAL_COLUMNS).filter((column) => !list.some(OPTIONAL_COLUMNS[column]));
+		setAttribute($('member-table'), 'data-empty', empty.join(' '));
+	}
+
 	const keys = {
 		uri: (member) => member.uri,
 		service: serviceAndVersion,
@@ -612,6 +631,14 @@
 
 	// Diagnostics and queries
 
+	function drawEncryption() {
+		$('encryption').hidden = !outlook;
+		if (outlook) {
+			setText($('encryption'), outlook.encrypted ? 'encrypted' : 'not encrypted');
+			$('encryption').classList.toggle('unencrypted', !outlook.encrypted);
+		}
+	}
+
 	const notes = new Map();
 
 	function drawDiagnostics(list) {
@@ -748,12 +775,14 @@
 
 	function shareItem({ instance, calls, keys, reason }) {
 		const percent = (part) => (100 * part).toFixed(1) + ' %';
+		// The node reports "full share" if no warm-up, weight, zone or load changes the instance's share
+		const why = (reason === 'full share') ? 'receives calls normally' : reason;
 		const bar = element('progress');
 		bar.value = calls;
 		bar.setAttribute('aria-hidden', 'true');
 		const item = element('li');
 		item.append(element('b', '', percent(calls)), bar, element('span', '', instance),
-			element('small', '', reason + ((keys === null) ? '' : '; ' + percent(keys) + ' of the keys')));
+			element('small', '', why + ((keys === null) ? '' : '; ' + percent(keys) + ' of the keys')));
 		return item;
 	}
 
@@ -791,7 +820,7 @@
 	async function pollExclusive() {
 		clearTimeout(exclusiveTimer);
 		if (!document.hidden && !isSignedOut()) {
-			await fetchJson('exclusive', {}).then(drawExclusive, () => $('works').replaceChildren(element('li', '', 'The request to this node failed.')));
+			await fetchJson('exclusive', {}).then(drawExclusive, () => $('works').replaceChildren(element('caption', 'empty', 'The request to this node failed.')));
 		}
 		clearTimeout(exclusiveTimer);
 		exclusiveTimer = setTimeout(pollExclusive, hasSeenLocks ? OWNER_POLL_MS : 60000);
@@ -800,7 +829,7 @@
 	function drawExclusive({ works }) {
 		hasSeenLocks ||= works.length > 0;
 		$('exclusive').hidden = works.length === 0;
-		patch($('works'), works.map(lockItem));
+		patch($('works'), [jobHeaders(), ...works.map(lockRows)]);
 	}
 
 	/** Replaces only the elements that differ, so that a frequent job does not clear a selection or move a screen reader elsewhere. */
@@ -828,38 +857,54 @@
 		silent: 'former lease expired'
 	};
 
-	function lockItem({ work, holder, epoch, since, reason, next, waiting, jobs }) {
-		const why = EPOCH_REASONS[reason] || 'former holder: ' + reason;
-		const lock = element('div', 'lock');
-		lock.append(element('b', '', work + ': ' + (holder || 'no holder')),
-			element('span', '', (epoch > 0) ? `epoch ${epoch} since ${dateTime(since)} (${why})` : ''),
-			element('span', '', next ? `next in line: ${next} (${waiting})` : waiting));
-		const item = element('li');
-		item.append(lock);
-		if (jobs.length > 0) {
-			const list = element('ul', 'jobs');
-			list.setAttribute('aria-label', 'Jobs of ' + work);
-			list.append(...jobs.map(jobItem));
-			item.append(list);
-		}
-		return item;
+	const JOB_COLUMNS = { lock: 'Lock', holder: 'Holder', successor: 'Next in line', job: 'Job', 'last-run': 'Last run', 'next-run': 'Next run' };
+
+	function jobHeaders() {
+		const head = element('thead');
+		head.insertRow().append(...Object.entries(JOB_COLUMNS).map(([column, label]) => {
+			const header = element('th', column, label);
+			header.scope = 'col';
+			return header;
+		}));
+		return head;
 	}
 
-	function jobItem({ name, schedule, due, overdue, interrupted, requested, lastRun }) {
-		const title = element('div');
-		title.append(element('span', 'job-name', name), ...[
+	/** Returns one row for each job of a lock. The cells that describe the lock span these rows. */
+	function lockRows({ work, holder, epoch, since, reason, next, waiting, jobs }) {
+		const why = EPOCH_REASONS[reason] || 'former holder: ' + reason;
+		const name = element('th', 'lock', work);
+		name.scope = 'rowgroup';
+		name.dataset.label = JOB_COLUMNS.lock;
+		const lockCells = [name,
+			jobCell('holder', holder || 'no holder', epoch > 0 && `epoch ${epoch} since ${dateTime(since)} (${why})`),
+			jobCell('successor', next || 'none', waiting)];
+		const rows = (jobs.length > 0) ? jobs.map(jobCells) : [[jobCell('job', 'none known'), jobCell('last-run'), jobCell('next-run')]];
+		const body = element('tbody');
+		rows.forEach((cells) => body.insertRow().append(...cells));
+		lockCells.forEach((cell) => cell.rowSpan = rows.length);
+		body.firstChild.prepend(...lockCells);
+		return body;
+	}
+
+	function jobCells({ name, schedule, due, overdue, interrupted, requested, lastRun }) {
+		const job = jobCell('job', name, schedule?.replace(/ Z$/, ' UTC') || 'called by the application');
+		job.firstChild.className = 'job-name';
+		job.firstChild.after(...[
 			overdue && jobMark('overdue', 'suspect', 'Overdue'),
 			interrupted && jobMark('interrupted', 'dead', 'Interrupted'),
 			lastRun?.outcome === 'failed' && jobMark('failed', 'notice', 'Failed'),
 			requested && jobMark('requested', 'left', 'Run requested')
-		].filter(Boolean), element('small', '', schedule?.replace(/ Z$/, ' UTC') || 'called by the application'));
-		const next = element('div');
-		if (schedule) {
-			next.append(element('span', '', (due === null) ? 'Next run: unknown to this node' : (overdue ? 'Due since ' : 'Next run: ') + dateTime(due)));
-		}
-		const item = element('li');
-		item.append(title, lastRunCell(lastRun, interrupted), next);
-		return item;
+		].filter(Boolean));
+		const nextRun = !schedule ? 'not scheduled' : (due === null) ? 'unknown to this node' : (overdue ? 'due since ' : '') + dateTime(due);
+		return [job, lastRunCell(lastRun, interrupted), jobCell('next-run', nextRun)];
+	}
+
+	/** The label replaces the column's header in a narrow window. */
+	function jobCell(column, text, details) {
+		const cell = element('td', column);
+		cell.dataset.label = JOB_COLUMNS[column];
+		cell.append(...[text && element('span', '', text), details && element('small', '', details)].filter(Boolean));
+		return cell;
 	}
 
 	/** Each mark has a word and a shape, so that it does not depend on color. */
@@ -870,16 +915,13 @@
 	}
 
 	function lastRunCell(run, isAbandoned) {
-		const cell = element('div');
 		if (!run) {
-			cell.append(element('span', '', 'No run recorded'));
-			return cell;
+			return jobCell('last-run', 'none recorded');
 		}
-		const outcome = (run.outcome === 'running') ? 'Running since ' + dateTime(run.start)
-			: `Last run: ${run.outcome} ${dateTime(run.end ?? run.start)}`;
+		const outcome = (run.outcome === 'running') ? 'running since ' + dateTime(run.start)
+			: run.outcome + ' ' + dateTime(run.end ?? run.start);
 		const details = [`attempt ${run.attempt} on ${run.holder}`, run.reason, isAbandoned && 'will not be repeated'];
-		cell.append(element('span', '', outcome), element('small', '', details.filter(Boolean).join('; ')));
-		return cell;
+		return jobCell('last-run', outcome, details.filter(Boolean).join('; '));
 	}
 
 	function clearOwnerQuery() {
@@ -966,7 +1008,7 @@
 	function sortBy(key) {
 		view.descending = key === view.sort && !view.descending;
 		view.sort = key;
-		document.querySelectorAll('th').forEach((header) => {
+		$('member-table').querySelectorAll('th').forEach((header) => {
 			const sorted = header.firstElementChild.dataset.sort === key;
 			if (sorted) {
 				header.setAttribute('aria-sort', view.descending ? 'descending' : 'ascending');

@@ -17,6 +17,7 @@ import io.membership.Membership;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.discovery.internal.balancing.LoadBalancerShareReporter;
+import io.membership.spring.boot.autoconfigure.internal.LibraryBuild;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
@@ -76,7 +77,8 @@ class DashboardBrowserTests {
 	void start() {
 		this.browser = HeadlessBrowser.start();
 		this.cluster = new StubCluster();
-		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.cluster);
+		this.application = DashboardApplication.start(WebApplicationType.SERVLET, WithShares.class, this.cluster,
+				"membership.cluster-name=shop");
 		ExclusiveWork work = mock(ExclusiveWork.class);
 		given(work.status()).willAnswer((call) -> this.works.get());
 		this.application.getBeanFactory().registerSingleton("work", work);
@@ -107,6 +109,51 @@ class DashboardBrowserTests {
 	}
 
 	@Test
+	void headerShowsClusterNameAndVersion() {
+		assertThat(find("header").getText()).contains("Cluster shop as seen by " + StubCluster.SELF,
+				"version " + LibraryBuild.VERSION);
+	}
+
+	@Test
+	void headerFollowsAChangeOfEncryption() {
+		soon().until(() -> find("#encryption").getText().equals("encrypted"));
+		this.cluster.setEncrypted(false);
+		try {
+			await().until(() -> find("#encryption").getText().equals("not encrypted"));
+		}
+		finally {
+			this.cluster.setEncrypted(true);
+		}
+	}
+
+	@Test
+	void showsAColumnOnlyWhileAMemberFillsIt() {
+		try (StubCluster plain = new StubCluster();
+				ConfigurableApplicationContext other = DashboardApplication.start(plain)) {
+			plain.add(StubCluster.SELF, Map.of(), null);
+			this.browser.driver().get(DashboardApplication.url(other) + "/membership");
+			awaitColumns("status", "uri", "since");
+			plain.add(StubCluster.uri(2), Map.of("zone", "eu-1"), Duration.ofMillis(1));
+			awaitColumns("status", "uri", "zone", "since", "rtt");
+			plain.grow(3);
+			awaitColumns("status", "service", "uri", "zone", "started", "since", "rtt");
+			find("#search").sendKeys("node-1.");
+			soon().until(() -> count("#rows tr") == 1);
+			awaitColumns("status", "service", "uri", "zone", "started", "since", "rtt");
+			plain.remove(StubCluster.uri(3));
+			awaitColumns("status", "uri", "zone", "since", "rtt");
+		}
+	}
+
+	private void awaitColumns(String... columns) {
+		soon().untilAsserted(() -> {
+			assertThat(displayed("[data-sort]")).extracting((header) -> header.getDomAttribute("data-sort"))
+				.containsExactly(columns);
+			assertThat(displayed("#rows tr:first-child td")).hasSameSizeAs(columns);
+		});
+	}
+
+	@Test
 	void searchFiltersTableTilesAndTimeline() {
 		find("#search").sendKeys("node-7.");
 		soon().until(() -> texts("tbody .uri button").equals(List.of(StubCluster.uri(7).toString())));
@@ -122,6 +169,7 @@ class DashboardBrowserTests {
 	@Test
 	void showsCallSharesWithReasons() {
 		soon().until(() -> texts("#shares b").equals(List.of("25.0 %")));
+		assertThat(texts("#shares small")).containsExactly("receives calls normally; 50.0 % of the keys");
 		find("#called option[value=orders]").click();
 		soon().until(() -> texts("#shares small").equals(List.of("<i>orders</i>; 50.0 % of the keys")));
 	}
@@ -129,10 +177,10 @@ class DashboardBrowserTests {
 	@Test
 	void sortsByAColumnInBothDirections() {
 		find("[data-sort=zone]").click();
-		soon().until(() -> attribute("th:nth-child(4)", "aria-sort").equals("ascending"));
+		soon().until(() -> attribute(".members th:nth-child(4)", "aria-sort").equals("ascending"));
 		soon().untilAsserted(() -> assertThat(texts("tbody .zone-name")).isSorted());
 		find("[data-sort=zone]").click();
-		soon().until(() -> attribute("th:nth-child(4)", "aria-sort").equals("descending"));
+		soon().until(() -> attribute(".members th:nth-child(4)", "aria-sort").equals("descending"));
 		soon().untilAsserted(
 				() -> assertThat(texts("tbody .zone-name")).isSortedAccordingTo((one, other) -> other.compareTo(one)));
 	}
@@ -180,8 +228,9 @@ class DashboardBrowserTests {
 			.of(new WorkStatus("<b>payouts", "a:1", 41, Instant.EPOCH, "refused", "b:1", "the holder is silent")));
 		open();
 
-		soon().untilAsserted(() -> assertThat(find("#works").getText()).contains("<b>payouts: a:1", "epoch 41 since",
-				"former holder crashed", "next in line: b:1 (the holder is silent)"));
+		soon().until(() -> texts("#works tbody .lock").equals(List.of("<b>payouts")));
+		assertThat(find("td.holder").getText()).contains("a:1", "epoch 41 since", "former holder crashed");
+		assertThat(find("td.successor").getText()).contains("b:1", "the holder is silent");
 		this.works.set(List.of());
 		await().until(() -> !find("#exclusive").isDisplayed());
 		showJobs();
@@ -195,14 +244,43 @@ class DashboardBrowserTests {
 				new JobStatus("payouts", null, null, false, false, false, null));
 		open();
 
-		soon().until(() -> count(".jobs li") == 3);
-		List<String> jobs = texts(".jobs li");
-		assertThat(jobs.get(0)).contains("<i>pay", "cron <i>", "attempt 2 on <i>a:1; <i>Exception")
-			.containsPattern("Last run: failed \\S+/2030")
-			.containsPattern("Next run: \\S+/2031");
-		assertThat(jobs.get(1)).containsPattern("Running since \\S+/2029").contains("Next run: unknown");
-		assertThat(jobs.get(2)).contains("called by the application", "No run recorded").doesNotContain("Next run");
+		soon().until(() -> count("td.job") == 3);
+		assertThat(texts("td.job span")).containsExactly("<i>pay", "report", "payouts");
+		assertThat(texts("td.job small")).containsExactly("cron <i>", "fixedDelay PT15S", "called by the application");
+		assertThat(texts("td.last-run")).satisfiesExactly(
+				(run) -> assertThat(run).containsPattern("failed \\S+/2030")
+					.endsWith("attempt 2 on <i>a:1; <i>Exception"),
+				(run) -> assertThat(run).containsPattern("running since \\S+/2029"),
+				(run) -> assertThat(run).isEqualTo("none recorded"));
+		assertThat(texts("td.next-run")).satisfiesExactly((run) -> assertThat(run).contains("/2031"),
+				(run) -> assertThat(run).isEqualTo("unknown to this node"),
+				(run) -> assertThat(run).isEqualTo("not scheduled"));
 		assertThat(count("#works i")).isZero();
+	}
+
+	@Test
+	void eachValueOfAJobStandsBelowItsHeader() {
+		showJobs(new JobStatus("pay", "cron", YEAR_2031, false, false, false, run(1, "completed", null)),
+				new JobStatus("report", "cron", YEAR_2031, false, false, false, null));
+		open();
+		soon().until(() -> count("td.job") == 2);
+
+		assertThat(displayed("#works thead th")).extracting(WebElement::getText)
+			.containsExactly("Lock", "Holder", "Next in line", "Job", "Last run", "Next run");
+		assertThat(displayed("#works tbody tr > *")).hasSize(9)
+			.allSatisfy((cell) -> assertThat(cell.getRect().getX())
+				.isEqualTo(find("#works thead ." + cell.getDomAttribute("class")).getRect().getX()));
+	}
+
+	@Test
+	void sortsMembersWhileJobsAreShown() {
+		showJobs();
+		open();
+		soon().until(() -> count("td.job") == 1);
+
+		find("[data-sort=uri]").click();
+
+		soon().until(() -> attribute(".members th:nth-child(3)", "aria-sort").equals("descending"));
 	}
 
 	@Test
@@ -213,12 +291,12 @@ class DashboardBrowserTests {
 				new JobStatus("killed", "cron", YEAR_2031, false, true, false, run(1, "interrupted", "holder-gone")));
 		open();
 
-		soon().until(() -> count(".jobs li") == 4);
-		assertThat(texts(".jobs li:nth-child(-n+2) .mark")).isEmpty();
-		assertThat(texts(".jobs li:nth-child(3) .mark")).containsExactly("Overdue", "Failed", "Run requested");
-		assertThat(texts(".jobs li:nth-child(4) .mark")).containsExactly("Interrupted");
-		assertThat(find(".jobs li:nth-child(3)").getText()).contains("Due since");
-		assertThat(find(".jobs li:nth-child(4)").getText()).contains("holder-gone; will not be repeated");
+		soon().until(() -> count("td.job") == 4);
+		assertThat(texts("#works tbody tr:nth-child(-n+2) .mark")).isEmpty();
+		assertThat(texts("#works tbody tr:nth-child(3) .mark")).containsExactly("Overdue", "Failed", "Run requested");
+		assertThat(texts("#works tbody tr:nth-child(4) .mark")).containsExactly("Interrupted");
+		assertThat(find("#works tbody tr:nth-child(3)").getText()).contains("due since");
+		assertThat(find("#works tbody tr:nth-child(4)").getText()).contains("holder-gone; will not be repeated");
 		assertThat(this.browser.driver().findElements(By.cssSelector(".mark use")))
 			.extracting((shape) -> shape.getDomAttribute("href"))
 			.hasSize(4)
@@ -241,7 +319,7 @@ class DashboardBrowserTests {
 
 		showJobs(new JobStatus("poll", "fixedRate PT0.1S", null, false, false, false, run(2, "failed", "Exception")));
 
-		await().until(() -> texts(".jobs li").get(0).contains("attempt 2"));
+		await().until(() -> texts("td.last-run").get(0).contains("attempt 2"));
 		assertThat(this.browser.run("return getSelection().toString()")).isEqualTo("poll");
 	}
 
@@ -323,7 +401,7 @@ class DashboardBrowserTests {
 	void allTextHasContrastInBothThemes() {
 		showJobs(new JobStatus("pay", "cron", YEAR_2031, true, true, true, run(1, "failed", "Exception")));
 		open();
-		soon().until(() -> count(".mark") == 4);
+		soon().until(() -> count("#works .mark") == 4);
 		tile(StubCluster.uri(2)).click();
 		soon().until(() -> find("#selected").isDisplayed());
 		for (String theme : List.of("light", "dark")) {
@@ -573,6 +651,14 @@ class DashboardBrowserTests {
 		return find(selector).getAttribute(name);
 	}
 
+	private List<WebElement> displayed(String selector) {
+		return this.browser.driver()
+			.findElements(By.cssSelector(selector))
+			.stream()
+			.filter(WebElement::isDisplayed)
+			.toList();
+	}
+
 	private int count(String selector) {
 		return this.browser.driver().findElements(By.cssSelector(selector)).size();
 	}
@@ -593,9 +679,9 @@ class DashboardBrowserTests {
 			given(shares.isEnabled()).willReturn(true);
 			given(shares.services()).willReturn(List.of("billing", "orders"));
 			for (String service : List.of("billing", "orders")) {
-				given(shares.sharesOf(service)).willReturn(CompletableFuture
-					.completedFuture(List.of(new LoadBalancerShareReporter.InstanceShare("node:3301", 0.25, 0.5,
-							"<i>" + service + "</i>"))));
+				String reason = service.equals("billing") ? "full share" : "<i>orders</i>";
+				given(shares.sharesOf(service)).willReturn(CompletableFuture.completedFuture(
+						List.of(new LoadBalancerShareReporter.InstanceShare("node:3301", 0.25, 0.5, reason))));
 			}
 			return shares;
 		}

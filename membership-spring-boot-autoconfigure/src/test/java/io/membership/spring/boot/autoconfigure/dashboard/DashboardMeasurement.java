@@ -106,7 +106,8 @@ class DashboardMeasurement {
 
 	private static void picture(HeadlessBrowser browser, int size, String theme, String name) {
 		try (StubCluster mesh = new StubCluster();
-				ConfigurableApplicationContext application = DashboardApplication.start(mesh)) {
+				ConfigurableApplicationContext application = DashboardApplication.start(mesh,
+						"membership.cluster-name=shop")) {
 			mesh.grow(size);
 			simulateChanges(mesh, size);
 			browser.resize(1280, 860);

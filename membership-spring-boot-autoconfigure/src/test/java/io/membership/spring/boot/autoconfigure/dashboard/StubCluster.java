@@ -59,6 +59,8 @@ final class StubCluster implements AutoCloseable {
 
 	private volatile MemberUri owner = uri(3);
 
+	private volatile boolean encrypted = true;
+
 	StubCluster() {
 		add(SELF, Map.of("zone", "eu-1", "discovery", service(1)), Duration.ofNanos(90_000));
 		given(this.membership.myself()).willAnswer((call) -> this.members.get(SELF));
@@ -67,6 +69,7 @@ final class StubCluster implements AutoCloseable {
 			.willAnswer((call) -> Optional.ofNullable(this.members.get(call.<MemberUri>getArgument(0))));
 		given(this.membership.state())
 			.willReturn(new MembershipState(true, null, Duration.ZERO, Duration.ofSeconds(1), 0, 0, 0, false, 0));
+		given(this.membership.isEncrypted()).willAnswer((call) -> this.encrypted);
 		given(this.membership.agreement()).willAnswer((call) -> Map.copyOf(this.agreement));
 		given(this.membership.reachedByTcp()).willAnswer((call) -> this.byTcp);
 		given(this.membership.strangers()).willAnswer((call) -> List.copyOf(this.strangers));
@@ -124,6 +127,11 @@ final class StubCluster implements AutoCloseable {
 	/** Changes the owner of the job "reminders" without publishing an event. */
 	void setOwner(MemberUri uri) {
 		this.owner = uri;
+	}
+
+	/** Turns encryption on or off without publishing an event. */
+	void setEncrypted(boolean encrypted) {
+		this.encrypted = encrypted;
 	}
 
 	/** Sets the members that are reached over TCP. */
