@@ -61,6 +61,7 @@ nav:
   - Operating:
       - Security: security.md
       - lifecycle.md
+      - docker.md
       - kubernetes.md
       - Monitoring: metrics.md
       - Dashboard: dashboard.md

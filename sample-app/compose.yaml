@@ -1,14 +1,20 @@
-# One storefront and two inventory instances, with a shared database. See docs/sample.md.
+# One storefront and a scalable inventory service, with a shared database. See docs/docker.md.
 name: shop
 
 x-instance: &instance
   build: .
+  # Compose's default of 10 s would kill an instance that is still finishing its requests and jobs.
+  stop_grace_period: 60s
   depends_on:
     database:
       condition: service_healthy
 
 x-environment: &environment
-  MEMBERSHIP_SEEDS: storefront:3301,inventory-1:3301,inventory-2:3301
+  # A service's name resolves to the addresses of all its containers.
+  MEMBERSHIP_SEEDS: dns:///storefront:3301,dns:///inventory:3301
+  # Clears the sample's "localhost", so that each container advertises its own IP address.
+  MEMBERSHIP_ADVERTISE_HOST: ""
+  MEMBERSHIP_ENCRYPTION_KEY: ${CLUSTER_KEY:?create a key as docs/security.md describes}
   MEMBERSHIP_EXCLUSIVE_INITIALIZESCHEMA: always
   SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?socketTimeout=60
   SPRING_DATASOURCE_USERNAME: shop
@@ -19,24 +25,17 @@ services:
     <<: *instance
     environment:
       <<: *environment
-      MEMBERSHIP_ADVERTISE_HOST: storefront
       DEMO_WATCHLOCKS: "true"
     ports:
-      # The cluster's traffic is not encrypted here, so port 3301 is not published.
+      # Members reach each other on the Compose network, so port 3301 is not published.
       - 127.0.0.1:8080:8080
 
-  inventory-1:
+  inventory:
     <<: *instance
+    deploy:
+      replicas: 2
     environment:
       <<: *environment
-      MEMBERSHIP_ADVERTISE_HOST: inventory-1
-      SPRING_PROFILES_ACTIVE: inventory
-
-  inventory-2:
-    <<: *instance
-    environment:
-      <<: *environment
-      MEMBERSHIP_ADVERTISE_HOST: inventory-2
       SPRING_PROFILES_ACTIVE: inventory
 
   database:
