@@ -152,6 +152,23 @@ class SampleApplicationTests {
 		assertThat(post("/demo/members/localhost:1/stop")).isEqualTo(404);
 	}
 
+	@Test
+	@Order(10)
+	void rootRedirectsToTheDashboard() {
+		HttpResponse<String> response = send(HttpRequest.newBuilder(uri("/")).build());
+		assertThat(response.statusCode()).isEqualTo(302);
+		assertThat(response.headers().firstValue("Location").map(response.uri()::resolve)).contains(uri("/membership"));
+	}
+
+	/** The dashboard's script recognizes this reason, and rewords it. */
+	@Test
+	@Order(11)
+	void instanceReportsAFullShareAfterItsWarmUp() {
+		await().atMost(TIMEOUT)
+			.untilAsserted(() -> assertThat(get("/membership/call-shares?service=inventory"))
+				.contains("\"reason\":\"full share\""));
+	}
+
 	/** Waits until that many instances have answered with the price, and returns them. */
 	private Set<String> awaitPriceFromInventories(int price, int count) {
 		Set<String> instances = new HashSet<>();
