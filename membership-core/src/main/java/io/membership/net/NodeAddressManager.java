@@ -370,6 +370,17 @@ public final class NodeAddressManager {
 	}
 
 	/**
+	 * Returns whether the advertised host is a name that resolves to an address of
+	 * another host. Uses the DNS result in the latest snapshot.
+	 * @param advertised the URI at which other members reach this node
+	 * @return {@code false} if the advertised host is an IP literal
+	 */
+	public boolean hasForeignAddress(MemberUri advertised) {
+		return !IpLiterals.isLiteral(advertised.host())
+				&& !this.addressSnapshot.resolvedAddresses().stream().allMatch(this::isOwn);
+	}
+
+	/**
 	 * Returns whether the socket receives packets that are sent to an address.
 	 * @param address an IPv4 address as an unsigned number
 	 * @return {@code true} if the node listens on the address

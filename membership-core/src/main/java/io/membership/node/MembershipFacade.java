@@ -510,6 +510,23 @@ public final class MembershipFacade implements Membership {
 		return running != null && running.isUriContested();
 	}
 
+	/**
+	 * Reports that another process has written this node's entry in a seed registry since
+	 * this node last wrote it. Does not block.
+	 * @param registry names the registry in the log
+	 */
+	public void registrationOverwritten(String registry) {
+		RunningNode running = this.node;
+		try {
+			if (running != null) {
+				running.execute((protocol) -> protocol.registrationOverwritten(registry));
+			}
+		}
+		catch (RejectedExecutionException ex) {
+			// The node is stopping, so it no longer uses its URI
+		}
+	}
+
 	@Override
 	public Messages messages() {
 		return this.messages;

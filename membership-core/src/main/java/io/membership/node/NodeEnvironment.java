@@ -234,6 +234,11 @@ final class NodeEnvironment implements ProtocolEnvironment {
 	}
 
 	@Override
+	public boolean ownNameHasForeignAddress() {
+		return this.ownAddressMonitor.nameHasForeignAddress();
+	}
+
+	@Override
 	public int ownAddress() {
 		return this.ownAddressMonitor.gossipedIpv4();
 	}

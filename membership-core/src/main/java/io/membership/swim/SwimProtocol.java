@@ -96,6 +96,7 @@ public final class SwimProtocol {
 		this.wiring.detector().start();
 		this.wiring.antiEntropy().start();
 		this.wiring.disseminator().start();
+		this.wiring.duplicateDetector().start();
 		this.wiring.reaper().start();
 	}
 
@@ -189,6 +190,16 @@ public final class SwimProtocol {
 	/** Also considers a later process that has replaced this one. */
 	public boolean mustWithhold(MemberUri member, Message message) {
 		return mustWithholdFrom(member) || this.wiring.duplicateDetector().disturbsSuccessor(message);
+	}
+
+	/**
+	 * Reports that another process has written this node's entry in a seed registry.
+	 * @param registry names the registry in the log
+	 */
+	public void registrationOverwritten(String registry) {
+		if (this.wiring.runState().tickIfRunning()) {
+			this.wiring.duplicateDetector().onRegistrationOverwritten(registry);
+		}
 	}
 
 	/** Stops without notifying other members. This instance cannot be used afterward. */

@@ -87,6 +87,11 @@ public final class OwnAddressMonitor {
 		}
 	}
 
+	/** Returns whether this node's host name resolved to an address of another host. */
+	public boolean nameHasForeignAddress() {
+		return this.addressManager.hasForeignAddress(this.memberList.self().uri());
+	}
+
 	/**
 	 * Returns the IPv4 address that this node gossips together with its host name, or 0
 	 * if it gossips no address.

@@ -109,6 +109,15 @@ public interface AddressResolver {
 	List<MemberUri> broadcastAddresses(int port);
 
 	/**
+	 * Returns whether this node advertises a host name that resolved to an address of
+	 * another host. That is also the case behind a port mapping.
+	 * @return {@code true} if another process may have the same URI at that address
+	 */
+	default boolean ownNameHasForeignAddress() {
+		return false;
+	}
+
+	/**
 	 * Returns the IP address that this node advertises, so that members with outdated DNS
 	 * records can still reach it.
 	 * @return an IPv4 address as an unsigned number, or 0 if this node has no host name

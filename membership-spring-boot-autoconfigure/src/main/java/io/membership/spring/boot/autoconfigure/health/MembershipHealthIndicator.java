@@ -24,7 +24,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * marked as dead, or the members reach another process at its URI.</li>
  * <li>{@code UNKNOWN}: no member responds, so either this node is isolated or all other
  * members are down. This status keeps the instance in service, because a network failure
- * would otherwise take all instances out of service at once.</li>
+ * would otherwise take all instances out of service at once. For the same reason, it is
+ * also the status of a node whose URI may lead to either of two processes.</li>
  * <li>{@code UP}: in all other cases.</li>
  * </ul>
  */
@@ -41,6 +42,8 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 	 * milliseconds, a normal JVM pause would otherwise be reported as a stall.
 	 */
 	private static final Duration MIN_STALL_THRESHOLD = Duration.ofMillis(500);
+
+	private static final String DUPLICATE_URI = "another process uses this node's URI";
 
 	private final Membership membership;
 
@@ -66,6 +69,9 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 				.withDetail("reason", "no member responds: this node is isolated, or all other members are down")
 				.withDetail("unansweredFor", state.unansweredFor().truncatedTo(ChronoUnit.SECONDS));
 		}
+		else if (NodeState.isUriContested(this.membership)) {
+			builder.unknown().withDetail("reason", DUPLICATE_URI);
+		}
 		else {
 			builder.up();
 		}
@@ -89,7 +95,7 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 			return "this node's own status is " + self.status().displayName();
 		}
 		if (state.duplicateUri() && state.unanswered() && !NodeState.ownsUri(this.membership)) {
-			return "another process uses this node's URI";
+			return DUPLICATE_URI;
 		}
 		return null;
 	}

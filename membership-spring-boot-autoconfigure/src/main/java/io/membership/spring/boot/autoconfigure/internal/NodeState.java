@@ -47,4 +47,10 @@ public final class NodeState {
 		return engine != null && !engine.isUriContested();
 	}
 
+	/** Returns whether a node is known to have a URI that may lead to another process. */
+	public static boolean isUriContested(Membership node) {
+		MembershipFacade engine = engine(node);
+		return engine != null && engine.isUriContested();
+	}
+
 }

@@ -28,6 +28,10 @@ import org.springframework.jdbc.UncategorizedSQLException;
  * <p>
  * Clock skew does not prevent discovery. If node A's clock is ahead of node B's, A may
  * consider B's row expired. However, B then considers A's row recent, so B contacts A.
+ * <p>
+ * Two processes with the same URI share one row. A process detects the other when the row
+ * no longer has the time that this process wrote. The predecessor of a restarted process
+ * wrote the row earlier, so a restart is not reported.
  */
 final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 
@@ -65,6 +69,17 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	 */
 	private volatile @Nullable MemberUri registeredUri;
 
+	private final Runnable onOverwritten;
+
+	/** Serializes the writes of this node's row. */
+	private final Object writeLock = new Object();
+
+	/**
+	 * The time that this node last wrote to its row. It is {@code null} after a failed
+	 * write, which the database may have committed nevertheless.
+	 */
+	private @Nullable Long lastWritten;
+
 	/**
 	 * Creates a provider, which does not connect until the first lookup.
 	 * @param table the table in which nodes register
@@ -73,15 +88,17 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 	 * @param acceptedClusterNames the names of all clusters whose members may be seeds
 	 * @param localUri supplies this node's current URI
 	 * @param clock the clock for the age of rows
+	 * @param onOverwritten called when another process has written this node's row
 	 */
 	JdbcSeedProvider(SeedTable table, SeedTableInitializer schema, String clusterName, Set<String> acceptedClusterNames,
-			Supplier<MemberUri> localUri, Clock clock) {
+			Supplier<MemberUri> localUri, Clock clock, Runnable onOverwritten) {
 		this.table = table;
 		this.schema = schema;
 		this.clusterName = clusterName;
 		this.acceptedClusterNames = Set.copyOf(acceptedClusterNames);
 		this.localUri = localUri;
 		this.clock = clock;
+		this.onOverwritten = onOverwritten;
 	}
 
 	@Override
@@ -100,8 +117,7 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 		long now = this.clock.millis();
 		MemberUri current = this.localUri.get();
 		MemberUri previous = this.registeredUri;
-		boolean isNew = this.table.renew(this.clusterName, current.toString(), now);
-		this.registeredUri = current;
+		boolean isNew = register(current, now);
 		if (previous != null && !previous.equals(current)) {
 			this.table.remove(this.clusterName, previous.toString());
 		}
@@ -119,6 +135,39 @@ final class JdbcSeedProvider implements SeedProvider, DisposableBean {
 					this.table.name(), seeds.stream().filter((seed) -> !seed.equals(current)).count());
 		}
 		return seeds;
+	}
+
+	/** Writes this node's row, and returns whether the row is new. */
+	private boolean register(MemberUri uri, long now) {
+		synchronized (this.writeLock) {
+			checkRow();
+			this.lastWritten = null;
+			boolean isNew = this.table.renew(this.clusterName, uri.toString(), now);
+			this.lastWritten = now;
+			this.registeredUri = uri;
+			return isNew;
+		}
+	}
+
+	/**
+	 * Checks whether another process has written this node's row. If so, this node writes
+	 * the row again, so that the other process detects the conflict too.
+	 */
+	void checkRow() {
+		synchronized (this.writeLock) {
+			MemberUri uri = this.registeredUri;
+			Long expected = this.lastWritten;
+			if (uri == null || expected == null || !uri.equals(this.localUri.get())) {
+				return;
+			}
+			long now = this.clock.millis();
+			this.lastWritten = null;
+			boolean wasOverwritten = this.table.renewIfOverwritten(this.clusterName, uri.toString(), expected, now);
+			this.lastWritten = wasOverwritten ? now : expected.longValue();
+			if (wasOverwritten) {
+				this.onOverwritten.run();
+			}
+		}
 	}
 
 	/** Parses a row, and skips an invalid one so that the other rows remain usable. */

@@ -7,13 +7,17 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 import io.membership.Membership;
+import io.membership.node.MembershipFacade;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.DataSourceResolver;
+import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -25,6 +29,7 @@ import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for seed discovery through a table
@@ -42,7 +47,9 @@ public final class MembershipJdbcAutoConfiguration {
 	@ConditionalOnClass(DatabaseDriver.class)
 	@EnableConfigurationProperties({ MembershipJdbcProperties.class, MembershipProperties.class })
 	@ImportRuntimeHints(SeedTableInitializer.ScriptRuntimeHints.class)
-	static class SeedTableConfiguration {
+	static class SeedTableConfiguration implements DisposableBean {
+
+		private final DelayedTaskScheduler scheduler = new DelayedTaskScheduler();
 
 		@Bean("membership.jdbcSeedProvider")
 		JdbcSeedProvider membershipJdbcSeedProvider(ListableBeanFactory beans, Membership membership,
@@ -54,7 +61,28 @@ public final class MembershipJdbcAutoConfiguration {
 			return new JdbcSeedProvider(table,
 					new SeedTableInitializer(dataSource, table, properties.getInitializeSchema()),
 					membershipProperties.getClusterName(), acceptedClusterNames, () -> membership.myself().uri(),
-					Clock.systemUTC());
+					Clock.systemUTC(), () -> reportOverwrittenRow(membership, table));
+		}
+
+		private static void reportOverwrittenRow(Membership membership, SeedTable table) {
+			MembershipFacade engine = NodeState.engine(membership);
+			if (engine != null) {
+				engine.registrationOverwritten(table.toString());
+			}
+		}
+
+		@Bean("membership.seedRowMonitor")
+		@Lazy(false)
+		SeedRowMonitor membershipSeedRowMonitor(JdbcSeedProvider provider, Membership membership) {
+			SeedRowMonitor monitor = new SeedRowMonitor(provider, membership,
+					this.scheduler.delayedExecutors("membership-seed-row"));
+			monitor.start();
+			return monitor;
+		}
+
+		@Override
+		public void destroy() {
+			this.scheduler.close();
 		}
 
 		private static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {

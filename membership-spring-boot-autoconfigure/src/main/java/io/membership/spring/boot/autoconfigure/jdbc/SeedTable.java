@@ -69,6 +69,15 @@ final class SeedTable {
 		}
 	}
 
+	/**
+	 * Renews a node's row only if it has another time than the node last wrote.
+	 * @return whether the row exists, and another process had written it
+	 */
+	boolean renewIfOverwritten(String clusterName, String uri, long lastWritten, long now) {
+		return update("UPDATE " + this.name + " SET RENEWED = ? WHERE MESH = ? AND URI = ? AND RENEWED <> ?", now,
+				clusterName, uri, lastWritten) > 0;
+	}
+
 	/** Returns the URIs of the nodes that renewed their row after the given time. */
 	List<String> findUris(Collection<String> clusterNames, long since) {
 		return inTransaction(() -> this.client

@@ -241,7 +241,8 @@ class JdbcSeedProviderTests {
 	private JdbcSeedProvider provider(SeedTable table, DatabaseInitializationMode mode, String clusterName,
 			String... acceptedClusterNames) {
 		return new JdbcSeedProvider(table, new SeedTableInitializer(this.dataSource, table, mode), clusterName,
-				Set.of(acceptedClusterNames), () -> this.self, Clock.fixed(this.now, ZoneOffset.UTC));
+				Set.of(acceptedClusterNames), () -> this.self, Clock.fixed(this.now, ZoneOffset.UTC), () -> {
+				});
 	}
 
 	private int countRows(String table) {

@@ -8,6 +8,7 @@ import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.health.MembershipHealthIndicator;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,11 +16,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link MembershipJdbcAutoConfiguration}.
@@ -44,6 +49,24 @@ class MembershipJdbcAutoConfigurationTests {
 		this.contextRunner
 			.run((one) -> this.contextRunner.run((other) -> LoopbackCluster.awaitStatus(one.getBean(Membership.class),
 					other.getBean(Membership.class).myself().uri(), MemberStatus.ALIVE)));
+	}
+
+	@Test
+	void processThatWritesTheSameRowIsAnAddressConflict() {
+		this.contextRunner.run((context) -> {
+			assertThat(context).hasSingleBean(SeedRowMonitor.class);
+			Membership node = context.getBean(Membership.class);
+			JdbcSeedProvider provider = context.getBean(JdbcSeedProvider.class);
+			provider.seeds();
+			await().until(() -> {
+				JdbcClient.create(this.dataSource).sql("UPDATE MEMBERSHIP_SEED SET RENEWED = 1").update();
+				provider.checkRow();
+				return node.state().duplicateUri();
+			});
+			Health health = new MembershipHealthIndicator(node).health();
+			assertThat(health.getStatus()).isEqualTo(Status.UNKNOWN);
+			assertThat(health.getDetails()).containsEntry("reason", "another process uses this node's URI");
+		});
 	}
 
 	@Test

@@ -161,7 +161,8 @@ class PostgreSqlSeedDiscoveryTests {
 		SeedTable table = new SeedTable(dataSource, name);
 		return new JdbcSeedProvider(table,
 				new SeedTableInitializer(dataSource, table, DatabaseInitializationMode.ALWAYS), "default",
-				Set.of("default"), self, Clock.systemUTC());
+				Set.of("default"), self, Clock.systemUTC(), () -> {
+				});
 	}
 
 	private Membership create() {
