@@ -63,8 +63,7 @@ final class PerMemberGauges implements MembershipListener {
 		this.clusterName = clusterName;
 		this.onLeave = onLeave;
 		this.clock = registry.config().clock();
-		this.rejoinCounter = new RejoinCounter(this.clock,
-				() -> MemberStatusCounts.of(membership, MemberStatus.ALIVE));
+		this.rejoinCounter = new RejoinCounter(this.clock, () -> MemberStatusCounts.of(membership, MemberStatus.ALIVE));
 		this.info = MultiGauge.builder("membership.node.info")
 			.description("Always 1; the tags hold this node's URI and cluster name")
 			.register(registry);
