@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
@@ -11,9 +12,11 @@ import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * An SQL script on the class path that creates tables. Spring Boot's database
@@ -21,6 +24,9 @@ import org.springframework.util.ClassUtils;
  * database would then make startup fail.
  */
 public final class SchemaScript {
+
+	/** PostgreSQL's states for a duplicate in its catalog, of a table, and of a type. */
+	private static final String CREATED_CONCURRENTLY = "23505|42P07|42710";
 
 	private final ClassPathResource resource;
 
@@ -69,11 +75,29 @@ public final class SchemaScript {
 	public void run(String defaultName, String configuredName) {
 		try {
 			String sql = this.resource.getContentAsString(StandardCharsets.UTF_8).replace(defaultName, configuredName);
-			new ResourceDatabasePopulator(new ByteArrayResource(sql.getBytes(StandardCharsets.UTF_8)))
-				.execute(this.dataSource);
+			execute(new ResourceDatabasePopulator(new ByteArrayResource(sql.getBytes(StandardCharsets.UTF_8))),
+					StringUtils.countOccurrencesOf(sql, "IF NOT EXISTS"));
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/**
+	 * In PostgreSQL, {@code IF NOT EXISTS} fails if another instance creates the same
+	 * table at the same time. The table then exists, so each statement fails at most
+	 * once.
+	 */
+	private void execute(ResourceDatabasePopulator script, int retries) {
+		try {
+			script.execute(this.dataSource);
+		}
+		catch (DataAccessException ex) {
+			if (retries == 0 || !(ex.getMostSpecificCause() instanceof SQLException cause)
+					|| !String.valueOf(cause.getSQLState()).matches(CREATED_CONCURRENTLY)) {
+				throw ex;
+			}
+			execute(script, retries - 1);
 		}
 	}
 

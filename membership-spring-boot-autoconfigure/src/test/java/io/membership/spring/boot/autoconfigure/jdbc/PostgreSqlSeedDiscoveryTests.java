@@ -1,6 +1,8 @@
 package io.membership.spring.boot.autoconfigure.jdbc;
 
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -21,6 +24,7 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.SeedProvider;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +77,25 @@ class PostgreSqlSeedDiscoveryTests {
 		}
 		finally {
 			threads.shutdown();
+		}
+	}
+
+	@Test
+	void schemaScriptSucceedsWhileAnotherInstanceCreatesItsTable() throws Exception {
+		this.database.start();
+		DataSource dataSource = this.database.dataSource();
+		SchemaScript script = new SchemaScript(SeedTable.class, "postgresql", dataSource);
+		try (Connection other = dataSource.getConnection(); Statement statement = other.createStatement()) {
+			other.setAutoCommit(false);
+			statement.execute("CREATE TABLE SEEDS (ID INT)");
+			CompletableFuture<Void> run = CompletableFuture.runAsync(() -> script.run(SeedTable.DEFAULT_NAME, "SEEDS"));
+			eventually().until(() -> !JdbcClient.create(dataSource)
+				.sql("SELECT 1 FROM pg_locks WHERE NOT granted")
+				.query()
+				.listOfRows()
+				.isEmpty());
+			other.commit();
+			assertThat(run).succeedsWithin(Duration.ofMinutes(1));
 		}
 	}
 
