@@ -154,7 +154,7 @@ public final class MailApplication implements AutoCloseable {
 			JdbcTemplate jdbc = new JdbcTemplate(context.getBean(HikariDataSource.class));
 			IntStream.range(0, 160).forEach((i) -> new Thread(() -> {
 				while (!isOver.getAsBoolean()) {
-					catchThrowable(() -> jdbc.execute((Connection taken) -> isOver.getAsBoolean()
+					Throwable unused = catchThrowable(() -> jdbc.execute((Connection taken) -> isOver.getAsBoolean()
 							|| taken.createStatement().execute("SELECT pg_sleep(1)")));
 				}
 			}).start());

@@ -31,7 +31,7 @@ public final class RunTransactions {
 
 	private final FencingCheck fence;
 
-	private final Map<TransactionExecution, Connection> open = new IdentityHashMap<>();
+	private final IdentityHashMap<TransactionExecution, Connection> open = new IdentityHashMap<>();
 
 	private volatile boolean isTracked;
 
