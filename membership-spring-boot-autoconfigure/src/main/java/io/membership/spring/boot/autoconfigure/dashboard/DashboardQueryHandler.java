@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,48 +48,40 @@ final class DashboardQueryHandler {
 	 * each run of a job, which is too much traffic for a frequent job.
 	 */
 	String exclusive() {
-		JsonWriter json = new JsonWriter();
-		return json
-			.object(() -> json.array("works",
-					() -> this.exclusive.forEach((work) -> work.status().forEach((lock) -> addLock(json, lock)))))
-			.toString();
+		List<JsonObject> locks = new ArrayList<>();
+		this.exclusive.forEach((work) -> work.status().forEach((lock) -> locks.add(describeLock(lock))));
+		return new JsonObject().with("works", locks).toAscii();
 	}
 
-	private static void addLock(JsonWriter json, WorkStatus lock) {
-		json.object(() -> {
-			json.field("work", lock.work());
-			json.field("holder", lock.holder());
-			json.field("epoch", lock.epoch());
-			json.field("since", millis(lock.since()));
-			json.field("reason", lock.reason());
-			json.field("next", lock.next());
-			json.field("waiting", lock.waiting());
-			json.array("jobs", () -> lock.jobs().forEach((job) -> addJob(json, job)));
-		});
+	private static JsonObject describeLock(WorkStatus lock) {
+		return new JsonObject().with("work", lock.work())
+			.with("holder", lock.holder())
+			.with("epoch", lock.epoch())
+			.with("since", millis(lock.since()))
+			.with("reason", lock.reason())
+			.with("next", lock.next())
+			.with("waiting", lock.waiting())
+			.with("jobs", lock.jobs().stream().map(DashboardQueryHandler::describeJob).toList());
 	}
 
-	private static void addJob(JsonWriter json, JobStatus job) {
-		json.object(() -> {
-			json.field("name", job.name());
-			json.field("schedule", job.schedule());
-			json.field("due", millis(job.due()));
-			json.field("overdue", job.overdue());
-			json.field("interrupted", job.interrupted());
-			json.field("requested", job.requested());
-			JobRun run = job.lastRun();
-			if (run != null) {
-				json.object("lastRun", () -> addRun(json, run));
-			}
-		});
+	private static JsonObject describeJob(JobStatus job) {
+		JsonObject json = new JsonObject().with("name", job.name())
+			.with("schedule", job.schedule())
+			.with("due", millis(job.due()))
+			.with("overdue", job.overdue())
+			.with("interrupted", job.interrupted())
+			.with("requested", job.requested());
+		JobRun run = job.lastRun();
+		return (run != null) ? json.with("lastRun", describeRun(run)) : json;
 	}
 
-	private static void addRun(JsonWriter json, JobRun run) {
-		json.field("outcome", run.outcome());
-		json.field("reason", run.reason());
-		json.field("attempt", run.attempt());
-		json.field("holder", run.holder());
-		json.field("start", millis(run.start()));
-		json.field("end", millis(run.end()));
+	private static JsonObject describeRun(JobRun run) {
+		return new JsonObject().with("outcome", run.outcome())
+			.with("reason", run.reason())
+			.with("attempt", run.attempt())
+			.with("holder", run.holder())
+			.with("start", millis(run.start()))
+			.with("end", millis(run.end()));
 	}
 
 	private static @Nullable Long millis(@Nullable Instant time) {
@@ -108,23 +101,18 @@ final class DashboardQueryHandler {
 
 	private static String describe(Optional<List<ViewDifference>> result) {
 		List<ViewDifference> all = result.orElse(List.of());
-		JsonWriter json = new JsonWriter();
-		return json.object(() -> {
-			json.field("answered", result.isPresent());
-			json.field("count", all.size());
-			json.array("differences",
-					() -> all.stream().limit(MAX_DIFFERENCES).forEach((difference) -> add(json, difference)));
-		}).toString();
+		return new JsonObject().with("answered", result.isPresent())
+			.with("count", all.size())
+			.with("differences", all.stream().limit(MAX_DIFFERENCES).map(DashboardQueryHandler::describeDifference).toList())
+			.toAscii();
 	}
 
-	private static void add(JsonWriter json, ViewDifference difference) {
-		json.object(() -> {
-			json.field("uri", difference.uri().toString());
-			json.field("here", DashboardStateSerializer.name(difference.here()));
-			json.field("there", DashboardStateSerializer.name(difference.there()));
-			json.field("incarnationHere", difference.incarnationHere());
-			json.field("incarnationThere", difference.incarnationThere());
-		});
+	private static JsonObject describeDifference(ViewDifference difference) {
+		return new JsonObject().with("uri", difference.uri())
+			.with("here", DashboardStateSerializer.name(difference.here()))
+			.with("there", DashboardStateSerializer.name(difference.there()))
+			.with("incarnationHere", difference.incarnationHere())
+			.with("incarnationThere", difference.incarnationThere());
 	}
 
 	/**
@@ -135,8 +123,7 @@ final class DashboardQueryHandler {
 	String owner(@Nullable String jobName, @Nullable String key) {
 		Optional<MemberUri> owner = (jobName != null)
 				? this.membership.owner(jobName, Objects.requireNonNullElse(key, Ownership.WHOLE)) : Optional.empty();
-		JsonWriter json = new JsonWriter();
-		return json.object(() -> json.field("owner", owner.map(MemberUri::toString).orElse(null))).toString();
+		return new JsonObject().with("owner", owner.orElse(null)).toAscii();
 	}
 
 	/**
@@ -151,17 +138,18 @@ final class DashboardQueryHandler {
 		List<String> services = this.shareReporter.services();
 		String service = (requestedService != null && services.contains(requestedService)) ? requestedService
 				: services.stream().findFirst().orElse("");
-		JsonWriter json = new JsonWriter();
-		return this.shareReporter.sharesOf(service).thenApply((instanceShares) -> json.object(() -> {
-			json.array("services", () -> services.forEach(json::value));
-			json.field("service", service);
-			json.array("instances", () -> instanceShares.forEach((share) -> json.object(() -> {
-				json.field("instance", share.instance());
-				json.field("calls", share.calls());
-				json.field("keys", share.keys());
-				json.field("reason", share.reason());
-			})));
-		}).toString());
+		return this.shareReporter.sharesOf(service)
+			.thenApply((shares) -> new JsonObject().with("services", services)
+				.with("service", service)
+				.with("instances", shares.stream().map(DashboardQueryHandler::describeShare).toList())
+				.toAscii());
+	}
+
+	private static JsonObject describeShare(LoadBalancerShareReporter.InstanceShare share) {
+		return new JsonObject().with("instance", share.instance())
+			.with("calls", share.calls())
+			.with("keys", share.keys())
+			.with("reason", share.reason());
 	}
 
 }

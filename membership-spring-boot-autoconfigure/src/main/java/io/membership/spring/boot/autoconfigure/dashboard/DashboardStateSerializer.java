@@ -62,50 +62,40 @@ final class DashboardStateSerializer {
 	 */
 	String serialize(MemberUri self, Instant now, Collection<Member> members, @Nullable List<MemberUri> removed,
 			List<MembershipChange> changes, @Nullable NodeDiagnostics diagnostics) {
-		JsonWriter json = new JsonWriter();
-		return json.object(() -> {
-			json.field("self", self.toString());
-			json.field("now", now.toEpochMilli());
-			if (removed == null) {
-				json.field("clusterName", this.clusterName);
-				json.field("version", LibraryBuild.VERSION);
-				json.field("commit", LibraryBuild.COMMIT);
-			}
-			json.array("members", () -> members.forEach((member) -> add(json, member)));
-			if (removed != null) {
-				json.array("removed", () -> removed.forEach((uri) -> json.value(uri.toString())));
-			}
-			json.array("changes", () -> changes.forEach((change) -> add(json, change)));
-			if (diagnostics != null) {
-				json.object("outlook", () -> add(json, diagnostics));
-			}
-		}).toString();
+		JsonObject json = new JsonObject().with("self", self).with("now", now.toEpochMilli());
+		if (removed == null) {
+			json.with("clusterName", this.clusterName).with("version", LibraryBuild.VERSION).with("commit", LibraryBuild.COMMIT);
+		}
+		json.with("members", members.stream().map(this::describe).toList());
+		if (removed != null) {
+			json.with("removed", removed);
+		}
+		json.with("changes", changes.stream().map(DashboardStateSerializer::describeChange).toList());
+		if (diagnostics != null) {
+			json.with("outlook", describeDiagnostics(diagnostics));
+		}
+		return json.toAscii();
 	}
 
-	private void add(JsonWriter json, Member member) {
+	private JsonObject describe(Member member) {
 		Instant since = this.statusSince.get(member.uri());
+		JsonObject json = new JsonObject().with("uri", member.uri())
+			.with("status", member.status().displayName())
+			.with("incarnation", member.incarnation())
+			.with("zone", zone(member))
+			.with("rtt", millis(member.roundTripTime()))
+			.with("via", member.via())
+			.with("since", (since != null) ? since.toEpochMilli() : null);
 		ServiceDescription service = ServiceDescription.of(member);
-		json.object(() -> {
-			json.field("uri", member.uri().toString());
-			json.field("status", member.status().displayName());
-			json.field("incarnation", member.incarnation());
-			json.field("zone", zone(member));
-			json.field("rtt", millis(member.roundTripTime()));
-			json.field("via", (member.via() != null) ? member.via().toString() : null);
-			json.field("since", (since != null) ? since.toEpochMilli() : null);
-			if (service != null) {
-				add(json, member, service);
-			}
-		});
-	}
-
-	private static void add(JsonWriter json, Member member, ServiceDescription service) {
+		if (service == null) {
+			return json;
+		}
 		Instant started = ServiceDescription.startTimeOf(member);
-		json.field("service", truncate(service.service()));
-		json.field("version", (service.version() != null) ? truncate(service.version()) : null);
-		json.field("started", (started != null) ? started.toEpochMilli() : null);
-		json.field("application", url(service.application(member.uri()).link()));
-		json.field("actuator", url(service.actuator(member.uri()).link()));
+		return json.with("service", truncate(service.service()))
+			.with("version", (service.version() != null) ? truncate(service.version()) : null)
+			.with("started", (started != null) ? started.toEpochMilli() : null)
+			.with("application", url(service.application(member.uri()).link()))
+			.with("actuator", url(service.actuator(member.uri()).link()));
 	}
 
 	private static @Nullable String url(@Nullable URI uri) {
@@ -131,47 +121,43 @@ final class DashboardStateSerializer {
 		return (duration != null) ? Math.round(duration.toNanos() / 1e3) / 1e3 : null;
 	}
 
-	private static void add(JsonWriter json, MembershipChange change) {
-		json.object(() -> {
-			json.field("id", change.id());
-			json.field("at", change.timestamp().toEpochMilli());
-			json.field("uri", change.uri().toString());
-			json.field("from", name(change.from()));
-			json.field("to", name(change.to()));
-			json.object("evidence", () -> add(json, change.evidence()));
-			json.field("service", (change.service() != null) ? truncate(change.service()) : null);
-		});
+	private static JsonObject describeChange(MembershipChange change) {
+		return new JsonObject().with("id", change.id())
+			.with("at", change.timestamp().toEpochMilli())
+			.with("uri", change.uri())
+			.with("from", name(change.from()))
+			.with("to", name(change.to()))
+			.with("evidence", describeEvidence(change.evidence()))
+			.with("service", (change.service() != null) ? truncate(change.service()) : null);
 	}
 
-	private static void add(JsonWriter json, NodeDiagnostics diagnostics) {
-		json.field("agreeing", diagnostics.agreeing());
-		json.array("differing", () -> diagnostics.differing().forEach((uri) -> json.value(uri.toString())));
-		json.field("duplicate", diagnostics.duplicateUri());
-		json.field("unanswered", millis(diagnostics.unansweredFor()));
-		json.array("tcp", () -> diagnostics.byTcp().forEach((uri) -> json.value(uri.toString())));
-		json.array("strangers", () -> diagnostics.nonMembers().forEach((nonMember) -> add(json, nonMember)));
-		json.field("encrypted", diagnostics.encrypted());
+	private static JsonObject describeDiagnostics(NodeDiagnostics diagnostics) {
+		return new JsonObject().with("agreeing", diagnostics.agreeing())
+			.with("differing", diagnostics.differing())
+			.with("duplicate", diagnostics.duplicateUri())
+			.with("unanswered", millis(diagnostics.unansweredFor()))
+			.with("tcp", diagnostics.byTcp())
+			.with("strangers", diagnostics.nonMembers().stream().map(DashboardStateSerializer::describeNonMember).toList())
+			.with("encrypted", diagnostics.encrypted());
 	}
 
-	private static void add(JsonWriter json, Stranger nonMember) {
-		json.object(() -> {
-			json.field("uri", nonMember.uri().toString());
-			json.field("reason", nonMember.reason().displayName());
-			json.field("mesh", (nonMember.mesh() != null) ? truncate(nonMember.mesh()) : null);
-			json.field("datagrams", nonMember.datagrams());
-			json.field("last", nonMember.lastHeard().toEpochMilli());
-		});
+	private static JsonObject describeNonMember(Stranger nonMember) {
+		return new JsonObject().with("uri", nonMember.uri())
+			.with("reason", nonMember.reason().displayName())
+			.with("mesh", (nonMember.mesh() != null) ? truncate(nonMember.mesh()) : null)
+			.with("datagrams", nonMember.datagrams())
+			.with("last", nonMember.lastHeard().toEpochMilli());
 	}
 
-	private static void add(JsonWriter json, Evidence evidence) {
-		json.field("summary", evidence.toString());
-		json.field("cause", evidence.cause().displayName());
-		json.field("reporter", (evidence.reporter() != null) ? evidence.reporter().toString() : null);
-		json.field("restarted", evidence.restarted());
-		json.field("helpers", evidence.helpersAsked());
-		json.field("suspected", millis(evidence.suspectedFor()));
-		json.array("accusers", () -> evidence.accusers().forEach((uri) -> json.value(uri.toString())));
-		json.array("refused", () -> evidence.refused().forEach((uri) -> json.value(uri.toString())));
+	private static JsonObject describeEvidence(Evidence evidence) {
+		return new JsonObject().with("summary", evidence.toString())
+			.with("cause", evidence.cause().displayName())
+			.with("reporter", evidence.reporter())
+			.with("restarted", evidence.restarted())
+			.with("helpers", evidence.helpersAsked())
+			.with("suspected", millis(evidence.suspectedFor()))
+			.with("accusers", evidence.accusers())
+			.with("refused", evidence.refused());
 	}
 
 	static @Nullable String name(@Nullable MemberStatus status) {

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.dashboard;
 
+import java.util.List;
+
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -7,35 +9,27 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests for {@link JsonWriter}.
+ * Tests for {@link JsonObject}.
  */
-class JsonWriterTests {
+class JsonObjectTests {
 
 	@Test
 	void writesObjectsArraysAndValues() {
-		JsonWriter json = new JsonWriter();
-		json.object(() -> {
-			json.field("text", "a");
-			json.field("none", (String) null);
-			json.field("number", 1.5);
-			json.field("flag", true);
-			json.array("list", () -> {
-				json.value("b");
-				json.object(() -> json.field("c", 1L));
-			});
-			json.array("empty", () -> {
-			});
-			json.object("inner", () -> json.field("d", (Number) null));
-		});
-		assertThat(json).hasToString(
+		JsonObject json = new JsonObject().with("text", "a")
+			.with("none", null)
+			.with("number", 1.5)
+			.with("flag", true)
+			.with("list", List.of("b", new JsonObject().with("c", 1L)))
+			.with("empty", List.of())
+			.with("inner", new JsonObject().with("d", null));
+		assertThat(json.toAscii()).isEqualTo(
 				"{\"text\":\"a\",\"none\":null,\"number\":1.5,\"flag\":true,\"list\":[\"b\",{\"c\":1}],\"empty\":[],\"inner\":{\"d\":null}}");
 	}
 
 	@Test
 	void escapesSpecialCharacters() {
 		String hostile = "</script><img src=x onerror=alert(1)>\"\\\n\r\u2028\u0000\ud800&{[,:ü\ud83d\ude00";
-		JsonWriter json = new JsonWriter();
-		String written = json.object(() -> json.field("text", hostile).field("after", "{")).toString();
+		String written = new JsonObject().with("text", hostile).with("after", "{").toAscii();
 		assertThat(written).matches("[\\x20-\\x7e]*").doesNotContain("<", ">", "&", "\n");
 		JsonNode read = new JsonMapper().readTree(written);
 		assertThat(read.get("text").asString()).isEqualTo(hostile);
