@@ -19,6 +19,20 @@ import java.util.Collection;
  * The provider runs on a lookup thread and is never called concurrently. It may block,
  * because that delays only its own next call. The thread is interrupted when the node
  * stops.
+ * <p>
+ * With the Spring Boot starter, declare the provider as a bean. The bean may depend on
+ * the {@link Membership} bean. This one calls an inventory service that returns a JSON
+ * array such as {@code ["10.0.0.5:3301", "10.0.0.6:3301"]}. It needs Spring Web and
+ * Jackson. <pre class="code">
+ * &#064;Bean
+ * SeedProvider inventorySeeds() {
+ *     RestClient inventory = RestClient.create("https://inventory.example.com");
+ *     return () -&gt; {
+ *         String[] addresses = inventory.get().uri("/members").retrieve().body(String[].class);
+ *         return Arrays.stream(addresses).map(Seed::parse).toList();
+ *     };
+ * }
+ * </pre>
  */
 @FunctionalInterface
 public interface SeedProvider {

@@ -34,6 +34,18 @@ import io.membership.Ownership;
  * A skipped method returns {@code null}. A method that returns a {@code Publisher} is
  * always called, and ownership is checked at subscription: on other instances, the
  * publisher completes empty.
+ * <p>
+ * All methods with the same job name run on the same instance. The owner is chosen among
+ * the instances that have at least one such method. The annotation works with any
+ * scheduler, but a call through {@code this} bypasses it.
+ * <p>
+ * Startup fails if the method is {@code final}, {@code private} or {@code static}, or
+ * returns a primitive type. It also fails for a package-private method that the bean
+ * inherits from another package.
+ * <p>
+ * In Kotlin, the class and the method must be {@code open}. Startup fails for a
+ * {@code suspend} function. Declare a nullable return type or none, because a skipped
+ * call returns {@code null}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

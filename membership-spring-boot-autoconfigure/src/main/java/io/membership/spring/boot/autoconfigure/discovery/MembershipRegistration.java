@@ -14,6 +14,12 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 /**
  * The {@link Registration} of this application. Each getter returns the current value.
  * Thread-safe.
+ * <p>
+ * To compute metadata in code, declare a
+ * {@code RegistrationLifecycle<MembershipRegistration>} bean, and add the entries to
+ * {@link #getMetadata()} in {@code postProcessBeforeStartRegister}. If you change the
+ * registration later, publish the change with {@link MembershipServiceRegistry#register}.
+ * There is room for a few hundred bytes of metadata.
  */
 public final class MembershipRegistration implements Registration {
 

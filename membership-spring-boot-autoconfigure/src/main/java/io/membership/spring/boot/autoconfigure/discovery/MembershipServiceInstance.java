@@ -20,6 +20,11 @@ import org.springframework.cloud.client.ServiceInstance;
  * The metadata contains the entries that the member publishes. It also contains
  * {@value #ZONE}, {@value #VERSION} and {@value #CONTEXT_PATH} if they are known, and
  * {@value #MANAGEMENT_PORT} if the actuator has a separate port.
+ * <p>
+ * {@code DiscoveryClient} returns objects of this class. When a load-balanced HTTP client
+ * cannot connect to an instance, the caller probes the instance's member immediately.
+ * Other clients, such as a database driver, can trigger that probe with
+ * {@code membership.doubt(instance.getMemberUri())}.
  */
 public final class MembershipServiceInstance implements ServiceInstance {
 
