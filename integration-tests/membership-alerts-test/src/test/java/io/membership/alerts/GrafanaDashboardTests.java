@@ -74,7 +74,7 @@ class GrafanaDashboardTests {
 
 	@Test
 	void panelsQueryOnlyDocumentedMeters() throws IOException {
-		String manual = Files.readString(Promtool.RULES.getParent().resolveSibling("metrics.md"));
+		String manual = Files.readString(Promtool.RULES.getParent().resolveSibling("reference/meters.md"));
 
 		assertThat(this.panels.stream().flatMap((panel) -> panel.metrics().stream())).allSatisfy((metric) -> {
 			String meter = metric.replaceFirst("(_total|_bytes|_seconds(_sum|_count|_max)?)$", "").replace('_', '.');

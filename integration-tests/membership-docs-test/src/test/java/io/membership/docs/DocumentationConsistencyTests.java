@@ -63,7 +63,7 @@ class DocumentationConsistencyTests {
 			.filter((block) -> block.contains("(default") || block.contains("| default |"))
 			.flatMap((block) -> STATED_DEFAULT.matcher(block).results())
 			.toList();
-		String generated = String.join("\n", find(PROPERTY_TABLE, this.pages.get("docs/configuration.md")));
+		String generated = String.join("\n", find(PROPERTY_TABLE, this.pages.get("docs/reference/properties.md")));
 		assertThat(stated).isNotEmpty()
 			.allSatisfy((found) -> assertThat(generated).as(found.group())
 				.contains("| `" + found.group(1) + "` | `" + found.group(2) + "`"));

@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class ConfigurationMetadataTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+	private static final Path PAGE = Path.of("..", "docs", "reference", "properties.md");
 
 	@Test
 	void everyPropertyHasATypeAndADescription() throws IOException {

@@ -25,10 +25,10 @@ import org.springframework.util.unit.DataSize;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Generates the property tables in docs/configuration.md. In that file, each table starts
- * with an HTML comment that lists property names or patterns. The table gets the matching
- * properties, in the listed order. A property that matches several tables appears only in
- * the first.
+ * Generates the property tables in docs/reference/properties.md. In that file, each table
+ * starts with an HTML comment that lists property names or patterns. The table gets the
+ * matching properties, in the listed order. A property that matches several tables
+ * appears only in the first.
  */
 final class PropertyDocTableGenerator {
 
@@ -56,7 +56,7 @@ final class PropertyDocTableGenerator {
 		String generated = PROPERTY_TABLE.matcher(page)
 			.replaceAll((table) -> between(table.group(1), propertyTable(table.group(2), remaining), table.group(3)));
 		assertThat(remaining).extracting(Property::name)
-			.as("Properties without a feature. Add each to a 'begin: properties' comment in docs/configuration.md")
+			.as("Properties without a feature. Add each to a 'begin: properties' comment in docs/reference/properties.md")
 			.isEmpty();
 		return PRESET_TABLE.matcher(generated)
 			.replaceAll((table) -> between(table.group(1), presetTable(), table.group(2)));

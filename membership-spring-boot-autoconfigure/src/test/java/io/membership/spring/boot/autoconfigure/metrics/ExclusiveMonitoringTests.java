@@ -68,7 +68,7 @@ class ExclusiveMonitoringTests {
 
 	@Test
 	void theManualListsEveryMeterWithItsTypeAndTags() throws IOException {
-		assertThat(Files.readAllLines(DOCS.resolve("metrics.md")))
+		assertThat(Files.readAllLines(DOCS.resolve("reference/meters.md")))
 			.filteredOn((line) -> line.startsWith("| `membership.exclusive."))
 			.map((line) -> line.substring(0, line.lastIndexOf('|', line.length() - 2) + 1))
 			.hasSameElementsAs(meters.stream().map(ExclusiveMonitoringTests::row).toList());

@@ -89,7 +89,7 @@ class MembershipMetricsAutoConfigurationTests {
 					.stream()
 					.map(MembershipMetricsAutoConfigurationTests::row)
 					.collect(Collectors.toSet());
-				assertThat(guide().takeWhile((line) -> !line.equals("## Health"))
+				assertThat(guide().takeWhile((line) -> !line.equals("## Meters for jobs"))
 					.filter((line) -> line.startsWith("| `membership."))
 					.map((line) -> line.substring(0, line.lastIndexOf('|', line.length() - 2) + 1)))
 					.containsExactlyInAnyOrderElementsOf(rows);
@@ -142,7 +142,7 @@ class MembershipMetricsAutoConfigurationTests {
 	}
 
 	private static Stream<String> guide() throws IOException {
-		return Files.readString(Path.of("..", "docs", "metrics.md")).lines();
+		return Files.readString(Path.of("..", "docs", "reference", "meters.md")).lines();
 	}
 
 	private static List<String> expectedMeters() {
