@@ -14,6 +14,8 @@ package io.membership;
  * logged and delays other listeners, but never the protocol or {@linkplain #isPrompt()
  * prompt} listeners. An exception from a listener is logged and counted, and does not
  * affect other listeners. A listener may call any method of {@link Membership}.
+ * <p>
+ * If many events wait for a slow listener, the waiting changes of each member are merged.
  */
 @FunctionalInterface
 public interface MembershipListener {

@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Compiles and runs the tutorial's project, and checks that the tutorial quotes all of
- * its files in full.
+ * its files in full, except for the Gradle build, to which it links.
  */
 class TutorialTests {
 
@@ -67,11 +67,10 @@ class TutorialTests {
 	}
 
 	@Test
-	void pageQuotesEveryFileInFull() {
+	void pageQuotesEveryFileOfTheMavenProjectInFull() {
 		List<Path> files = new ArrayList<>(DocumentationFiles.under("docs/example/src", ""));
 		files.removeIf(Files::isDirectory);
-		files.addAll(List.of(PROJECT.resolve("pom.xml"), PROJECT.resolve("build.gradle.kts"),
-				PROJECT.resolve("settings.gradle.kts")));
+		files.add(PROJECT.resolve("pom.xml"));
 
 		Map<Path, String> quoted = MarkdownCodeBlock.parseAll(PAGE, DocumentationFiles.read(PAGE))
 			.stream()
@@ -81,6 +80,12 @@ class TutorialTests {
 
 		assertThat(quoted).containsOnlyKeys(files)
 			.allSatisfy((file, text) -> assertThat(text).isEqualToNormalizingNewlines(DocumentationFiles.read(file)));
+	}
+
+	@Test
+	void pageLinksToTheGradleBuild() {
+		assertThat(DocumentationFiles.read(PAGE)).contains("](example/build.gradle.kts)",
+				"](example/settings.gradle.kts)");
 	}
 
 	@Test
