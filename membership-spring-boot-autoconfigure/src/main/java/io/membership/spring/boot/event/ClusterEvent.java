@@ -39,6 +39,13 @@ import org.springframework.context.ApplicationEventPublisher;
  * By default, unknown properties are ignored and missing properties are {@code null}.
  * During a rolling upgrade, events from older instances lack any newly added property. A
  * new property must therefore have a nullable type, not a primitive type.
+ * <p>
+ * The type must be a record or a class with getters, and must not extend {@code
+ * ApplicationEvent}. A receiver without a type for the event's name ignores the event. An
+ * event can never make the receiver create an object of any other type.
+ * <p>
+ * On other instances, the listeners run on a separate thread. If a listener throws an
+ * exception there, the exception is logged and the next listener is called.
  *
  * @see RemoteEvent
  */
@@ -58,6 +65,9 @@ public @interface ClusterEvent {
 	/**
 	 * Returns the {@code spring.application.name} of the only service that receives this
 	 * event. If empty, all cluster members receive the event.
+	 * <p>
+	 * The event still travels to all members, but other services ignore it. The
+	 * publisher's own listeners always receive it.
 	 * @return the service name, which may contain property placeholders;
 	 * <code>${spring.application.name}</code> selects the publisher's own service
 	 */

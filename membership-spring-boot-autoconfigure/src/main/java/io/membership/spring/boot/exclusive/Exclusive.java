@@ -28,6 +28,57 @@ import org.springframework.aot.hint.annotation.Reflective;
  * safe: the run committed nothing, it stopped because {@link Lease#isValid()} returned
  * {@code false}, or the job is {@link #resumable()}. A run that throws an exception of
  * its own is recorded as failed and is not repeated.
+ * <p>
+ * An unscheduled call is recorded and reported like any run, but is never repeated. If
+ * it throws an exception before its first commit, it has failed, whatever the cause,
+ * unless its time limit has passed. A call from {@code @PostConstruct} or
+ * {@code @PreDestroy} is skipped with a warning. Because a skipped call returns {@code
+ * null}, a Kotlin function needs a nullable return type or none.
+ *
+ * <h2>Schedules</h2>
+ * <p>
+ * Every instance's scheduler calls the method, and the recorded runs decide which call
+ * runs. Caught-up, repeated and requested runs go through the application's scheduler,
+ * with its {@code TaskDecorator} and error handler.
+ * <ul>
+ * <li>A {@code cron} job runs once for each {@linkplain Lease#triggerTime() trigger
+ * time}. As in Spring, a time that passes during the job's own run is skipped.</li>
+ * <li>If a method is also {@code @Async}, or mixes {@code cron} with another schedule,
+ * its calls count as unscheduled. With {@code cron}, such a method needs {@code catchUp =
+ * false}, and cannot have {@code keepLock = false}.</li>
+ * <li>{@code fixedDelay} and {@code fixedRate} count from the last recorded run on any
+ * instance, so a restart neither starts the job nor postpones it. Repeated restarts do
+ * not add up the {@code initialDelay}: a due run waits for it at most once. A period of
+ * over ten years means "once after each start", and counts as unscheduled.</li>
+ * </ul>
+ *
+ * <h2>Calls from a scheduled method</h2>
+ * <p>
+ * A {@code @Scheduled} method that calls exclusive work in another bean, or through
+ * {@link ExclusiveWork#run}, is a job too. To catch up or repeat it, the holder invokes
+ * the scheduled method once more, so whatever else that method does happens again.
+ * <ul>
+ * <li>After a failover, such a method can run before its {@code fixedDelay} or {@code
+ * fixedRate} has passed, because the new holder follows its own timer.</li>
+ * <li>Each call is a separate run. A crash between two calls is not noticed, so put a
+ * loop inside the exclusive method.</li>
+ * <li>A cron time counts as missed unless the method ran at that time, with or without
+ * calling the job.</li>
+ * <li>A shutdown waits for the method's remaining calls, unless the job is
+ * {@link #resumable()}.</li>
+ * <li>If the scheduler starts the method again while it is still running, the calls of
+ * the later execution are skipped.</li>
+ * </ul>
+ * <p>
+ * A call from a {@code SchedulingConfigurer} or an {@code @Async} method has no schedule
+ * that the starter can know. A missed or interrupted call is not repeated, and one log
+ * line says so. Put {@code @Scheduled} and {@code @Exclusive} on one method instead.
+ *
+ * <h2>Nested jobs</h2>
+ * <p>
+ * A job within another job should use the same lock name. With another name, the inner
+ * call waits some seconds for its lock. If that lock is busy, the call is skipped with a
+ * warning.
  *
  * @see ExclusiveWork
  */
@@ -58,6 +109,8 @@ public @interface Exclusive {
 	 * true}, a cron job that missed its scheduled time runs late. If the job missed
 	 * several times, it runs only once, for the latest time. An interrupted run may also
 	 * be repeated.
+	 * <p>
+	 * With {@code false}, a missed cron time is not run late, and no run is repeated.
 	 * @return {@code false} for a job that must not run late
 	 */
 	boolean catchUp() default true;
@@ -89,6 +142,10 @@ public @interface Exclusive {
 	 * A skipped method that returns {@link java.util.Optional} then returns an empty one.
 	 * An unscheduled call throws a {@code DataAccessException} if the database is not
 	 * available.
+	 * <p>
+	 * Before it throws that exception, the call waits for up to 30 seconds. A scheduled
+	 * method that calls the job keeps the lock until it ends, or for 10 seconds after its
+	 * latest call. A direct call waits for that.
 	 * @return {@code false} to acquire the lock for each run
 	 */
 	boolean keepLock() default true;
@@ -100,6 +157,15 @@ public @interface Exclusive {
 	 * needs longer therefore never commits. The run is reported and is not repeated. A
 	 * call within a run under the same lock has that run's limit. The value may contain
 	 * property placeholders.
+	 * <p>
+	 * The open transactions end in the database when the limit passes, except on H2. Any
+	 * exception of the run then reaches its caller as a {@link LeaseLostException} that
+	 * names the limit.
+	 * <p>
+	 * A statement outside a transaction continues, and so does one in another MySQL
+	 * database. A thread can also ignore the interrupt, as in a read from a socket.
+	 * Spring does not trigger its scheduled method again until it returns, so another
+	 * instance continues the job.
 	 * @return the time limit, or an empty string for none
 	 */
 	String timeLimit() default "";

@@ -36,6 +36,9 @@ public interface ExclusiveWork {
 	 * If a {@code @Scheduled} method calls this method, the lock holder may invoke the
 	 * scheduled method an extra time. The extra invocation catches up a missed trigger
 	 * time or repeats an interrupted run.
+	 * <p>
+	 * The call uses the lock's {@link Exclusive#keepLock() keepLock}, and the defaults of
+	 * the other attributes of {@link Exclusive}.
 	 * @param name the name of the lock, up to 200 characters
 	 * @param job the code to run. Only transactions on the calling thread are fenced:
 	 * their commit fails if the lock was lost.
@@ -55,6 +58,9 @@ public interface ExclusiveWork {
 	 * not take on the schedule of a {@code @Scheduled} method that makes the call. If the
 	 * application also uses the name with {@link Exclusive} or {@link #run}, this method
 	 * is the same as {@code run}.
+	 * <p>
+	 * Because the run has no schedule, each instance's scheduler can run it in turn. Each
+	 * name leaves a row in the lock table, so do not let the names grow without bound.
 	 * @param name the name of the lock, up to 200 characters
 	 * @param job the code to run
 	 * @return whether the job ran

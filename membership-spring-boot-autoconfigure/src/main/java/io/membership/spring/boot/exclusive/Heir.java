@@ -26,6 +26,9 @@ public interface Heir {
 	 * Implementations must be idempotent, because the call is repeated in two cases: if
 	 * any {@code Heir} bean throws an exception, or if this process ends before it has
 	 * recorded that the recovery is complete.
+	 * <p>
+	 * If this process ends during the recovery, another instance runs the callback. If
+	 * none is left, the next instance to start runs it.
 	 * @param processId the value that {@link ExclusiveWork#processId()} returned in the
 	 * ended process
 	 * @param uri the member URI of the ended process

@@ -50,6 +50,11 @@ public interface Lease {
 	 * interrupted, and the next lock holder calls a scheduled job again for the same
 	 * trigger time. During a shutdown, a transaction in progress still commits. A run
 	 * that no instance would resume is not asked to stop for a shutdown.
+	 * <p>
+	 * No instance would resume an unscheduled call, a job with {@code catchUp = false},
+	 * or a job that none of the application's other running instances has. Such a run may
+	 * finish within {@code spring.lifecycle.timeout-per-shutdown-phase}. A shutdown does
+	 * not wait for the run that started it, which is then interrupted.
 	 * @return {@code false} if the run should stop for a shutdown, the lock is lost, the
 	 * lease has expired without a renewal, or the run has ended
 	 */
