@@ -47,13 +47,15 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Prefer this class to a mocked {@link Membership}. A mock produces only the event
  * sequences that its author expects, whereas real nodes also produce unexpected ones.
- * Listeners run on a separate thread, as in production, so they do not see the test's
- * transaction or security context.
+ * Listeners of membership events and published events run on a separate thread, as in
+ * production, so they do not see the test's transaction or security context. The
+ * listeners and responders of topics run on the thread that advances virtual time. They
+ * must not block, because the simulation would wait for them indefinitely.
  * <p>
  * The seed determines the whole simulation, including the wall clock and the salts of
  * encrypted packets. Listeners run one at a time, and the simulation waits for each of
- * them. Only a listener that takes more than two seconds of real time, or a call from one
- * of the application's own threads, can make two runs differ.
+ * them. Only an event listener that takes more than two seconds of real time, or a call
+ * from one of the application's own threads, can make two runs differ.
  * <p>
  * This class is thread-safe. Calls to a node from other threads take effect between two
  * simulated events.

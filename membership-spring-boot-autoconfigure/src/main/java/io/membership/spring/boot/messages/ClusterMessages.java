@@ -24,8 +24,17 @@ import org.springframework.core.ParameterizedTypeReference;
  * </pre>
  * <p>
  * Messages contain no class names. The receiver deserializes only the type that it has
- * declared, with the application's {@code JsonMapper}. The guarantees and limits are
- * those of {@link Messages}. Implementations are thread-safe.
+ * declared, with the application's {@code JsonMapper}. Sender and receiver can therefore
+ * use different classes with compatible JSON. For a generic type such as
+ * {@code List<Price>}, pass a {@link ParameterizedTypeReference} instead of a class. A
+ * request has no declared type at its sender, so wrap a list of subtypes in a record.
+ * <p>
+ * Do not block in a callback of a returned future. If all callbacks wait for other
+ * replies, they never continue. Chain requests with {@code thenCompose} instead of
+ * {@code join}.
+ * <p>
+ * The guarantees and limits are those of {@link Messages}. Implementations are
+ * thread-safe.
  *
  * @see ClusterRequestHandler
  */

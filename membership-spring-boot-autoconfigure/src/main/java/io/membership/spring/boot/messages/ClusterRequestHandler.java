@@ -24,12 +24,25 @@ import org.springframework.aot.hint.annotation.Reflective;
  * sender. The other parameter receives the request, and its type is the only type that is
  * deserialized. It must be nullable to accept a {@code null} request.
  * <p>
- * The method may return a value, nothing, or a {@link CompletionStage}. If it throws, the
- * requester receives the exception's class name and message. Calls for one topic do not
- * overlap, but the next call does not wait for a returned stage.
+ * The method may return a value, nothing, or a {@link CompletionStage}. For a
+ * {@code Mono}, return {@code mono.toFuture()}. If the method throws, the request fails
+ * with {@code RESPONDER_FAILED}, and the requester receives the exception's class name
+ * and message. Calls for one topic do not overlap, but the next call does not wait for a
+ * returned stage. Advice such as {@code @Transactional} applies. The calling thread has
+ * no security context.
  * <p>
- * The method is called only after the application context has been refreshed, and until
- * the node stops. Its bean is created at startup, even if the bean is lazy.
+ * The method is called from the refresh of the application context until the shutdown
+ * destroys beans, or until its child context begins to close. This includes the time in
+ * which {@code ApplicationRunner} beans run. A request of another member that arrives
+ * before the refresh waits for it.
+ * <p>
+ * Startup fails if a method is invalid, if two methods have the same topic, or if the
+ * node does not allow messages. The method's bean is created at startup, even if the bean
+ * is lazy. The {@code @Bean} method of a lazy bean must declare a return type that has
+ * the annotated method. The handlers of a child context are found only if that context
+ * applies auto-configuration.
+ * <p>
+ * To add a handler at runtime, call {@link ClusterMessages#respond}.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

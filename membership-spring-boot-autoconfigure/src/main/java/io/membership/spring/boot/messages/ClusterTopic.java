@@ -21,6 +21,8 @@ import org.springframework.util.unit.DataSize;
  * </pre>
  * <p>
  * The subscribers on one node share each received value, so they must not modify it.
+ * Browsers receive the declared type, serialized again. They never see properties that
+ * this type lacks.
  * <p>
  * Streams are created through {@link #reactor()}, {@link #webFlux()} and
  * {@link #webMvc()}, so that this interface does not depend on those libraries. Each

@@ -17,7 +17,8 @@ public interface WebFluxTopic {
 	/**
 	 * Returns one unnamed event for each value that arrives after subscription. Strings
 	 * are sent as text, and other values as JSON. An event named {@code gap} takes the
-	 * place of lost or dropped values. The stream also contains heartbeat comments.
+	 * place of lost or dropped values. The stream also contains heartbeat comments. A
+	 * string arrives with all its lines, and every kind of line break becomes {@code \n}.
 	 * @return a stream that completes when the application context closes
 	 */
 	Flux<ServerSentEvent<String>> serverSentEvents();

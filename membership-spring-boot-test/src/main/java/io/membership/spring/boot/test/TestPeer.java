@@ -55,9 +55,10 @@ public final class TestPeer {
 
 	/**
 	 * Returns this peer's typed messages, which use the application's JSON mapping.
-	 * Listeners and handlers run on the thread that advances virtual time. Call
-	 * {@link TestMesh#run} after subscribing, so that the other members learn of the
-	 * topic. Calling {@code join()} on the future of a request also advances the time.
+	 * Listeners and handlers run on the thread that advances virtual time, so they must
+	 * not block. Call {@link TestMesh#run} after subscribing, so that the other members
+	 * learn of the topic. Calling {@code join()} on the future of a request also advances
+	 * the time.
 	 * @return the typed messages
 	 */
 	public ClusterMessages messages() {
@@ -114,7 +115,8 @@ public final class TestPeer {
 
 	/**
 	 * Stops this peer abruptly, as if its process were killed, and waits until the
-	 * application declares it dead.
+	 * application declares it dead. The peer always becomes suspect first, because peers
+	 * have no lifelines, which are the idle TCP connections that detect a crash.
 	 * @throws IllegalStateException if this peer has already stopped
 	 * @throws AssertionError if the application does not declare the peer dead
 	 */
