@@ -72,6 +72,11 @@ nav:
       - upgrading.md
       - changelog.md
       - security-policy.md
+  - Reference:
+      - Properties: reference/properties.md
+      - Meters: reference/meters.md
+      - Endpoints: reference/endpoints.md
+      - Limits: reference/limits.md
   - Javadoc:
       - Core: api/membership-core/index.html
       - Spring Boot: api/membership-spring-boot-autoconfigure/index.html
@@ -88,5 +93,6 @@ nav:
       - maintainers/simulator.md
       - maintainers/testing.md
       - maintainers/measuring.md
+      - maintainers/benchmarks.md
       - maintainers/compatibility.md
       - maintainers/releasing.md

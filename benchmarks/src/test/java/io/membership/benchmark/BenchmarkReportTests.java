@@ -6,6 +6,8 @@ import java.nio.file.Path;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,14 +15,76 @@ class BenchmarkReportTests {
 
 	private static final String KILLED = BenchmarkScenarios.KILL + BenchmarkScenarios.LAST;
 
+	private static final String FROZEN = BenchmarkScenarios.STOP + BenchmarkScenarios.LAST;
+
+	private static final Path ROOT = Path.of("..");
+
 	@TempDir
 	Path directory;
 
-	@Test
-	void publishedPageAgreesWithTheSavedResults() throws IOException {
-		String page = Files.readString(Path.of("..", "docs", "benchmarks.md"));
+	@ParameterizedTest
+	@ValueSource(strings = { "README.md", "docs/benchmarks.md", "docs/maintainers/benchmarks.md",
+			"docs/images/detection-times.svg" })
+	void publishedFileAgreesWithTheSavedResults(String name) throws IOException {
+		String published = Files.readString(ROOT.resolve(name));
 
-		assertThat(new BenchmarkReport(Path.of("results")).fillTables(page)).isEqualTo(page);
+		assertThat(published).as("%s is stale. Run STAGES=\"build page\" benchmarks/measure", name)
+			.isEqualTo(new BenchmarkReport(Path.of("results")).files(ROOT).get(name));
+		// Without its comments, a page would agree with any results
+		assertThat(published).isNotEqualTo(new BenchmarkReport(this.directory).files(ROOT).get(name));
+	}
+
+	@Test
+	void readmeHasBothHeadlineTables() throws IOException {
+		BenchmarkReport report = new BenchmarkReport(Path.of("results"));
+
+		assertThat(Files.readString(ROOT.resolve("README.md"))).contains(report.fillTables(comments("headlines")),
+				report.fillTables(comments("eviction-headlines")));
+	}
+
+	@Test
+	void headlineNamesTheBestOtherProductEvenIfThatWins() throws IOException {
+		save("membership", BenchmarkPart.KILL, KILLED, 3);
+		save("serf", BenchmarkPart.KILL, KILLED, 2);
+		save("jgroups", BenchmarkPart.KILL, KILLED, 1);
+
+		assertThat(table("headlines")).contains("keeps running | 3.00 s | 1.00 s (JGroups) |");
+	}
+
+	@Test
+	void headlineUsesTheShortestTimeoutThatSurvivedAllPauses() throws IOException {
+		save("membership-1250ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0, 19);
+		save("membership-1250ms", BenchmarkPart.STOP, FROZEN, 1);
+		save("membership-1500ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0, 0);
+		save("membership-1500ms", BenchmarkPart.STOP, FROZEN, 3);
+		save("membership-1750ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0, 0);
+		save("membership-1750ms", BenchmarkPart.STOP, FROZEN, 2);
+
+		assertThat(table("headlines")).contains("(20 runs) | 3.00 s | – |");
+	}
+
+	@Test
+	void evictionHeadlineIgnoresMembershipWithEncryption() throws IOException {
+		String median = new EvictionFigure(100, 50).metric();
+		ExperimentResults results = new ExperimentResults();
+		results.add("membership", median, 0.2);
+		results.add("membership, encrypted", median, 0.1);
+		results.add("Redis", median, 0.3);
+		results.save(this.directory.resolve(SavedResults.EVICTIONS_FILE));
+
+		assertThat(table("eviction-headlines")).contains("| 100 per second, median | 0.200 ms | 0.300 ms (Redis) |");
+	}
+
+	@Test
+	void barsAreProportionalToTheFiniteMedians() throws IOException {
+		save("membership", BenchmarkPart.KILL, KILLED, 2);
+		save("serf", BenchmarkPart.KILL, KILLED, 6);
+		save("jgroups", BenchmarkPart.KILL, KILLED, Double.POSITIVE_INFINITY);
+
+		assertThat(new DetectionChart(new SavedResults(this.directory)).svg())
+			.containsPattern("width=\"50\".*\n.*>2.00<")
+			.containsPattern("width=\"150\".*\n.*>6.00<")
+			.containsPattern("width=\"0\".*\n.*>never<");
 	}
 
 	@Test
@@ -57,13 +121,17 @@ class BenchmarkReportTests {
 	private void save(String engine, BenchmarkPart part, String metric, double... values) throws IOException {
 		ExperimentResults results = new ExperimentResults();
 		for (double value : values) {
-			results.add(BenchmarkReport.NODES + " nodes", metric, value);
+			results.add(SavedResults.NODES + " nodes", metric, value);
 		}
-		results.save(this.directory.resolve(BenchmarkReport.fileName(engine, BenchmarkReport.NODES, part)));
+		results.save(this.directory.resolve(SavedResults.fileName(engine, SavedResults.NODES, part)));
 	}
 
 	private String table(String name) throws IOException {
-		return new BenchmarkReport(this.directory).fillTables("<!-- begin: " + name + " -->\n<!-- end -->");
+		return new BenchmarkReport(this.directory).fillTables(comments(name));
+	}
+
+	private static String comments(String name) {
+		return "<!-- begin: " + name + " -->\n<!-- end -->";
 	}
 
 }

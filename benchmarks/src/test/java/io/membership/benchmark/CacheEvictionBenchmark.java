@@ -1,11 +1,11 @@
 package io.membership.benchmark;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ import org.springframework.util.Assert;
  * another, beside Hazelcast's near cache and Redis' client-side caching. The products
  * take turns in short rounds. All instances but the Redis server run in this process, so
  * they share a clock. Run it manually with
- * {@code STAGES="build caches" benchmarks/measure}.
+ * {@code STAGES="build caches page" benchmarks/measure}.
  */
 public final class CacheEvictionBenchmark {
 
@@ -42,26 +42,34 @@ public final class CacheEvictionBenchmark {
 	private CacheEvictionBenchmark() {
 	}
 
+	/**
+	 * Runs the benchmark.
+	 * @param args the directory that gets the results
+	 */
 	public static void main(String[] args) throws IOException, InterruptedException {
-		new CacheEvictionBenchmark().run();
+		new CacheEvictionBenchmark().run().save(Path.of(args[0], SavedResults.EVICTIONS_FILE));
 	}
 
-	private void run() throws IOException, InterruptedException {
+	private ExperimentResults run() throws IOException, InterruptedException {
+		ExperimentResults results = new ExperimentResults();
+		results.setEngine("cache evictions", "milliseconds until the entry is removed on another instance");
+		results.addMachine(ProcFiles.machine());
 		try (CachePair plain = new MembershipCachePair(false, this::onRemoved);
 				CachePair encrypted = new MembershipCachePair(true, this::onRemoved);
 				CachePair hazelcast = new HazelcastCachePair(this::onRemoved);
 				CachePair redis = new RedisCachePair(this::onRemoved)) {
 			List<CachePair> pairs = List.of(plain, encrypted, hazelcast, redis);
 			measure(pairs, 10_000, WARM_UP_ROUNDS);
-			System.out.println("product\tevictions per second\tmedian, ms\t99th percentile, ms");
-			for (int rate : List.of(100, 10_000)) {
+			for (int rate : EvictionFigure.RATES) {
 				measure(pairs, rate, ROUNDS).forEach((pair, millis) -> {
 					SampleDistribution sample = SampleDistribution.of(millis);
-					System.out.printf(Locale.ROOT, "%s\t%d\t%.3f\t%.2f%n", pair.product(), rate, sample.median(),
-							sample.percentile(99));
+					for (EvictionFigure figure : EvictionFigure.at(rate)) {
+						results.add(pair.product(), figure.metric(), sample.percentile(figure.percentile()));
+					}
 				});
 			}
 		}
+		return results;
 	}
 
 	private Map<CachePair, List<Double>> measure(List<CachePair> pairs, int perSecond, int rounds)

@@ -1,7 +1,6 @@
 package io.membership.benchmark;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -55,7 +54,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <li>{@code commit=ID}: the measured commit, which the result files name
  * <li>{@code results=target/benchmarks}: the directory that gets one file for each
  * engine, size and part
- * <li>{@code page=FILE}: a Markdown page whose tables are rewritten from all those files
  * </ul>
  * As root on Linux, each cluster spans three {@link BenchmarkHosts hosts}, and traffic is
  * counted. The parts {@code lost}, {@code outage}, {@code starve} and {@code reject} need
@@ -69,7 +67,7 @@ public final class ClusterBenchmark {
 
 	private static final String DEFAULTS = "engines=membership nodes=20 parts=start,kill starts=5 repetitions=5 batch=0"
 			+ " settle=10 idle=30 rest=4 hold=4 patience=40 starve=30 quota=20,10,5,3 wait=60 processes=110 reference="
-			+ " reference-version= commit= results=target/benchmarks page=";
+			+ " reference-version= commit= results=target/benchmarks";
 
 	private final CommandLineSettings settings = new CommandLineSettings(Stream.of(DEFAULTS.split(" ", -1))
 		.map((setting) -> setting.split("=", 2))
@@ -113,22 +111,17 @@ public final class ClusterBenchmark {
 				System.out.println(engine.id() + " is not run: " + obstacle);
 			}
 		}
-		if (!this.settings.text("page").isEmpty()) {
-			Path page = Path.of(this.settings.text("page"));
-			Files.writeString(page, new BenchmarkReport(results).fillTables(Files.readString(page)));
-		}
 	}
 
 	/** Measures each cluster size in order, until a size forms no cluster. */
 	private void run(BenchmarkedEngine engine, Path results, String command) throws IOException, InterruptedException {
-		String machine = "%d processors (%s, Java %s, %s)".formatted(Runtime.getRuntime().availableProcessors(),
-				ProcFiles.cpuModel(), Runtime.version(), System.getProperty("os.name"));
+		String machine = ProcFiles.machine();
 		String title = engine.title();
 		String setup = engine.setup();
 		Supplier<ExperimentResults> emptyResults = () -> {
 			ExperimentResults empty = new ExperimentResults();
 			// Keeps local paths out of the published files
-			empty.addCommand(command.replaceAll(" ?(reference|results|page)=\\S*", ""));
+			empty.addCommand(command.replaceAll(" ?(reference|results)=\\S*", ""));
 			empty.addMachine(machine);
 			empty.setEngine(title, setup);
 			return empty;

@@ -158,8 +158,7 @@ final class ClusterRun {
 	}
 
 	private void save(BenchmarkPart part) throws IOException {
-		this.results.get(part)
-			.save(this.directory.resolve(BenchmarkReport.fileName(this.engine.id(), this.nodes, part)));
+		this.results.get(part).save(this.directory.resolve(SavedResults.fileName(this.engine.id(), this.nodes, part)));
 	}
 
 }

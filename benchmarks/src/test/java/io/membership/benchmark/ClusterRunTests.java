@@ -71,7 +71,7 @@ class ClusterRunTests {
 	}
 
 	private ExperimentResults saved(BenchmarkPart part) throws IOException {
-		return ExperimentResults.load(this.directory.resolve(BenchmarkReport.fileName("stub", NODES, part)));
+		return ExperimentResults.load(this.directory.resolve(SavedResults.fileName("stub", NODES, part)));
 	}
 
 	/**

@@ -89,6 +89,11 @@ final class ExperimentResults {
 		return this.failures;
 	}
 
+	/** Returns the commands that reproduce these results. */
+	Set<String> commands() {
+		return this.commands;
+	}
+
 	/** Returns the descriptions of the machines on which these results were measured. */
 	Set<String> machines() {
 		return this.machines;

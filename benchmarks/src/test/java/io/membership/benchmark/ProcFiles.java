@@ -25,8 +25,14 @@ final class ProcFiles {
 	private ProcFiles() {
 	}
 
+	/** Describes this machine and its JVM, for the saved results. */
+	static String machine() throws IOException {
+		return "%d processors (%s, Java %s, %s)".formatted(Runtime.getRuntime().availableProcessors(), cpuModel(),
+				Runtime.version(), System.getProperty("os.name"));
+	}
+
 	/** Returns the name of the machine's CPU model, or a note that it is unknown. */
-	static String cpuModel() throws IOException {
+	private static String cpuModel() throws IOException {
 		Path file = Path.of("/proc/cpuinfo");
 		return cpuModel(Files.exists(file) ? Files.readString(file) : "");
 	}

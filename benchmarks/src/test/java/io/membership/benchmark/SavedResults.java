@@ -1,0 +1,79 @@
+package io.membership.benchmark;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.membership.benchmark.engine.BenchmarkedEngines;
+import io.membership.benchmark.engine.EngineVariant;
+
+/**
+ * The results in one directory that the manual publishes: those of the clusters with 20
+ * nodes, and those of the {@link CacheEvictionBenchmark}.
+ */
+final class SavedResults {
+
+	static final int NODES = 20;
+
+	static final String EVICTIONS_FILE = "evictions.tsv";
+
+	private final Map<String, ExperimentResults> byEngine = new HashMap<>();
+
+	private final ExperimentResults evictions;
+
+	SavedResults(Path directory) throws IOException {
+		for (ComparedProduct product : ComparedProduct.ALL) {
+			for (EngineVariant variant : EngineVariant.values()) {
+				load(directory, variant.idOf(product.id()));
+			}
+			for (Duration timeout : BenchmarkedEngines.timeoutsOf(product.id())) {
+				load(directory, BenchmarkedEngines.idWithTimeout(product.id(), timeout));
+			}
+		}
+		this.evictions = ExperimentResults.load(directory.resolve(EVICTIONS_FILE));
+	}
+
+	private void load(Path directory, String engine) throws IOException {
+		ExperimentResults all = new ExperimentResults();
+		for (BenchmarkPart part : BenchmarkPart.values()) {
+			Path file = directory.resolve(fileName(engine, NODES, part));
+			if (Files.exists(file)) {
+				all.addAll(ExperimentResults.load(file));
+			}
+		}
+		this.byEngine.put(engine, all);
+	}
+
+	static String fileName(String engine, int nodes, BenchmarkPart part) {
+		return engine + "-" + nodes + "." + part.id() + ".tsv";
+	}
+
+	ExperimentResults of(String engine) {
+		return Objects.requireNonNull(this.byEngine.get(engine));
+	}
+
+	Collection<ExperimentResults> ofAllEngines() {
+		return List.copyOf(this.byEngine.values());
+	}
+
+	SampleDistribution sample(String engine, String metric) {
+		return of(engine).sample(NODES + " nodes", metric);
+	}
+
+	/** Returns the names of the products that the eviction benchmark has measured. */
+	List<String> evictionProducts() {
+		return this.evictions.groups();
+	}
+
+	/** Returns the milliseconds of an eviction, or NaN if they were not measured. */
+	double evictionMillis(String product, EvictionFigure figure) {
+		return this.evictions.sample(product, figure.metric()).median();
+	}
+
+}
