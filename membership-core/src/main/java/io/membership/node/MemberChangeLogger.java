@@ -122,7 +122,7 @@ public final class MemberChangeLogger {
 	/**
 	 * Returns the service name in a member's metadata, or {@code null} if there is none.
 	 * Operators recognize a member by this name. The format is described in
-	 * docs/discovery.md.
+	 * docs/maintainers/wire-protocol.md.
 	 */
 	private static @Nullable String serviceOf(Member member) {
 		return (member.payload().get("discovery") instanceof Map<?, ?> description

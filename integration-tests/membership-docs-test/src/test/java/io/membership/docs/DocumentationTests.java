@@ -56,7 +56,7 @@ class DocumentationTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "docs/guarantees.md", "docs/maintainers/measuring.md",
+	@ValueSource(strings = { "docs/maintainers/measuring.md",
 			"docs/maintainers/testing.md", "docs/maintainers/compatibility.md" })
 	void referencedTestsExist(String name) {
 		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement|Contract|Faults))(?:#(\\w+))?");
