@@ -56,8 +56,8 @@ class DocumentationTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "docs/maintainers/measuring.md",
-			"docs/maintainers/testing.md", "docs/maintainers/compatibility.md" })
+	@ValueSource(strings = { "docs/maintainers/measuring.md", "docs/maintainers/testing.md",
+			"docs/maintainers/compatibility.md" })
 	void referencedTestsExist(String name) {
 		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement|Contract|Faults))(?:#(\\w+))?");
 		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve(name));

@@ -29,10 +29,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code false}, or the job is {@link #resumable()}. A run that throws an exception of
  * its own is recorded as failed and is not repeated.
  * <p>
- * An unscheduled call is recorded and reported like any run, but is never repeated. If
- * it throws an exception before its first commit, it has failed, whatever the cause,
- * unless its time limit has passed. A call from {@code @PostConstruct} or
- * {@code @PreDestroy} is skipped with a warning. Because a skipped call returns {@code
+ * An unscheduled call is recorded and reported like any run, but is never repeated. If it
+ * throws an exception before its first commit, it has failed, whatever the cause, unless
+ * its time limit has passed. A call from {@code @PostConstruct} or {@code @PreDestroy} is
+ * skipped with a warning. Because a skipped call returns {@code
  * null}, a Kotlin function needs a nullable return type or none.
  *
  * <h2>Schedules</h2>

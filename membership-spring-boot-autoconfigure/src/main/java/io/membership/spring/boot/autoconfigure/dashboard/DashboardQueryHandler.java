@@ -103,7 +103,8 @@ final class DashboardQueryHandler {
 		List<ViewDifference> all = result.orElse(List.of());
 		return new JsonObject().with("answered", result.isPresent())
 			.with("count", all.size())
-			.with("differences", all.stream().limit(MAX_DIFFERENCES).map(DashboardQueryHandler::describeDifference).toList())
+			.with("differences",
+					all.stream().limit(MAX_DIFFERENCES).map(DashboardQueryHandler::describeDifference).toList())
 			.toAscii();
 	}
 

@@ -64,7 +64,9 @@ final class DashboardStateSerializer {
 			List<MembershipChange> changes, @Nullable NodeDiagnostics diagnostics) {
 		JsonObject json = new JsonObject().with("self", self).with("now", now.toEpochMilli());
 		if (removed == null) {
-			json.with("clusterName", this.clusterName).with("version", LibraryBuild.VERSION).with("commit", LibraryBuild.COMMIT);
+			json.with("clusterName", this.clusterName)
+				.with("version", LibraryBuild.VERSION)
+				.with("commit", LibraryBuild.COMMIT);
 		}
 		json.with("members", members.stream().map(this::describe).toList());
 		if (removed != null) {
@@ -137,7 +139,8 @@ final class DashboardStateSerializer {
 			.with("duplicate", diagnostics.duplicateUri())
 			.with("unanswered", millis(diagnostics.unansweredFor()))
 			.with("tcp", diagnostics.byTcp())
-			.with("strangers", diagnostics.nonMembers().stream().map(DashboardStateSerializer::describeNonMember).toList())
+			.with("strangers",
+					diagnostics.nonMembers().stream().map(DashboardStateSerializer::describeNonMember).toList())
 			.with("encrypted", diagnostics.encrypted());
 	}
 
