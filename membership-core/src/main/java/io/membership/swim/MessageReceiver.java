@@ -19,9 +19,8 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.FinishingMembers;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.ProtocolRunState;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
 import io.membership.swim.sync.PauseRecovery;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageReceiver {
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -68,13 +65,12 @@ public final class MessageReceiver {
 
 	private final DeadJavaMemberReporter deadJavaMembers;
 
-	MessageReceiver(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options, LocalHealth health,
+	MessageReceiver(ProtocolEnvironment environment, Supplier<MembershipOptions> options, LocalHealth health,
 			MemberTable table, FinishingMembers finishing, AmplificationLimiter limiter, ProtocolRunState runState,
 			PauseRecovery pauseRecovery, ForeignClusterFilter clusterFilter, DuplicateUriDetector duplicateDetector,
 			GossipHandler gossip, MessageDispatcher dispatcher, CapabilityNegotiator capabilities,
 			TarantoolMessageHandler tarantoolHandler, DeadJavaMemberReporter deadJavaMembers) {
-		this.scheduler = scheduler;
-		this.transport = transport;
+		this.environment = environment;
 		this.options = options;
 		this.health = health;
 		this.table = table;
@@ -133,12 +129,12 @@ public final class MessageReceiver {
 	 * without the key cannot change a member's status.
 	 */
 	void receiveNonDecryptable(MemberUri uri) {
-		if (this.transport.format().isAuthenticated()) {
+		if (this.environment.format().isAuthenticated()) {
 			return;
 		}
 		Rumor known = this.table.get(uri);
 		this.table.departed().restartRetention(uri);
-		this.table.updateFlags(uri, (flags) -> flags.setNonDecryptableNanos(this.scheduler.nanoTime()));
+		this.table.updateFlags(uri, (flags) -> flags.setNonDecryptableNanos(this.environment.nanoTime()));
 		if (known != null && known.status() == MemberStatus.DEAD) {
 			this.gossip.originate(uri, MemberStatus.NON_DECRYPTABLE, known.incarnation(), null,
 					Evidence.own(Cause.UNREADABLE_DATAGRAM));

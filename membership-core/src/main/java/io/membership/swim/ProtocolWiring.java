@@ -151,44 +151,43 @@ final class ProtocolWiring {
 	ProtocolWiring(ProtocolEnvironment environment, Supplier<MembershipOptions> options, MemberUri selfUri,
 			Function<EventProtocolBridge, EventProtocolBridge.EventProtocol> eventProtocolFactory,
 			Runnable onCapabilitiesChanged) {
-		this.health = new LocalHealth(environment, environment, options);
-		this.clock = new PauseAwareClock(environment, environment, options, this.health, new ClockListener());
+		this.health = new LocalHealth(environment, options);
+		this.clock = new PauseAwareClock(environment, options, this.health, new ClockListener());
 		this.runState = new ProtocolRunState(this.clock);
 		CompactMemberStorage members = new CompactMemberStorage();
-		this.table = new MemberTable(environment, environment, environment, options, this.clock, members, selfUri,
-				new TableListener(), new SuspicionListener());
+		this.table = new MemberTable(environment, options, this.clock, members, selfUri, new TableListener(),
+				new SuspicionListener());
 		FinishingMembers finishing = new FinishingMembers(environment, options, this.clock);
-		this.capabilities = new CapabilityNegotiator(environment, environment, environment, options, this.table);
+		this.capabilities = new CapabilityNegotiator(environment, options, this.table);
 
 		TarantoolPayloadLimit payloadLimit = new TarantoolPayloadLimit(environment, options, this.table,
 				this.capabilities);
-		this.limiter = new AmplificationLimiter(environment, environment, options, this.clock, this.health, this.table,
-				members, new TarantoolRumorFilter(this.table, this.capabilities, payloadLimit)::apply, this::validate);
-		this.disseminator = new RumorDisseminator(environment, environment, environment, options, this.clock,
-				this.health, this.table, this.capabilities, this.limiter);
+		this.limiter = new AmplificationLimiter(environment, options, this.clock, this.health, this.table, members,
+				new TarantoolRumorFilter(this.table, this.capabilities, payloadLimit)::apply, this::validate);
+		this.disseminator = new RumorDisseminator(environment, options, this.clock, this.health, this.table,
+				this.capabilities, this.limiter);
 		this.piggyback = new PiggybackSender(this.health, this.table, this.capabilities, this.limiter,
 				this.disseminator);
-		this.duplicateDetector = new DuplicateUriDetector(environment, environment, environment, options, this.table,
-				this.capabilities, this.limiter);
-		this.announcer = new LocalMemberAnnouncer(environment, environment, environment, options, this.health,
-				this.table, this.capabilities, this.disseminator, this.duplicateDetector);
+		this.duplicateDetector = new DuplicateUriDetector(environment, options, this.table, this.capabilities,
+				this.limiter);
+		this.announcer = new LocalMemberAnnouncer(environment, options, this.health, this.table, this.capabilities,
+				this.disseminator, this.duplicateDetector);
 		this.lifelines = new LifelineMonitor(environment, options, this.clock, this.table, this.capabilities,
 				this.limiter, this::onLifelineBroken);
-		this.refusalFilter = new IcmpRefusalFilter(environment, environment, environment, options, this.table,
-				this.capabilities, this.lifelines);
+		this.refusalFilter = new IcmpRefusalFilter(environment, options, this.table, this.capabilities, this.lifelines);
 		this.verifier = new DeathVerifier(options, this.table, this.capabilities, this.refusalFilter, this.disseminator,
 				new VerifierRequests());
-		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, environment, environment, options,
-				this.clock, this.table, this.capabilities, this.disseminator, this::contact);
-		this.joiner = new ClusterJoiner(environment, environment, options, this.clock, this.table, this::contactTrusted,
+		ForeignClusterFilter clusterFilter = new ForeignClusterFilter(environment, options, this.clock, this.table,
+				this.capabilities, this.disseminator, this::contact);
+		this.joiner = new ClusterJoiner(environment, options, this.clock, this.table, this::contactTrusted,
 				this::broadcast, this.capabilities::isConfirmedTarantoolNode);
-		this.admission = new MemberAdmission(environment, environment, options, this.clock, this.table,
-				this.capabilities, this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
+		this.admission = new MemberAdmission(environment, options, this.clock, this.table, this.capabilities,
+				this.limiter, this.joiner::isSeed, this::ping, onCapabilitiesChanged);
 		this.gossip = new GossipHandler(this.clock, this.table, this.capabilities, this.disseminator, this.announcer,
 				this.verifier, clusterFilter, this.admission, payloadLimit);
 		HostNameWarning hostNameWarning = new HostNameWarning(environment, options, this.table);
 
-		this.isolation = new IsolationDetector(environment, environment, this.table, this.joiner, hostNameWarning);
+		this.isolation = new IsolationDetector(environment, this.table, this.joiner, hostNameWarning);
 		DeadJavaMemberReporter deadJavaMembers = new DeadJavaMemberReporter(this.table, this.capabilities,
 				this.disseminator);
 		this.reaper = new DeadMemberReaper(options, this.clock, this.table, this.capabilities, this.gossip, this.joiner,
@@ -196,23 +195,21 @@ final class ProtocolWiring {
 		this.leaveAnnouncer = new LeaveAnnouncer(environment, options, this.clock, this.table, finishing,
 				this.capabilities, this.gossip, this.joiner, payloadLimit);
 
-		this.pushPull = new PushPullExchange(environment, environment, environment, options, this.clock, this.health,
-				this.table, this.capabilities, this.limiter);
+		this.pushPull = new PushPullExchange(environment, options, this.clock, this.health, this.table,
+				this.capabilities, this.limiter);
 		this.divergence = new MemberListDivergenceTracker(environment, options, this.clock, this.table,
 				this.capabilities, this.pushPull);
-		this.antiEntropy = new AntiEntropyScheduler(environment, environment, environment, options, this.clock,
-				this.health, this.table, this.capabilities, this.disseminator, this.pushPull, this.divergence,
-				this.gossip::receive);
+		this.antiEntropy = new AntiEntropyScheduler(environment, options, this.clock, this.health, this.table,
+				this.capabilities, this.disseminator, this.pushPull, this.divergence, this.gossip::receive);
 		this.pauseRecovery = new PauseRecovery(environment, options, this.clock, this.health, this.table,
 				this.disseminator, this.antiEntropy, this::contact);
 
-		this.routing = new ProbeRouting(environment, environment, options, this.health, this.table, this.capabilities,
+		this.routing = new ProbeRouting(environment, options, this.health, this.table, this.capabilities,
 				this.piggyback, this.refusalFilter);
 		LateAckDetector lateAcks = new LateAckDetector(environment::nanoTime, this.table, options, this.health);
 		this.probes = new InflightProbes(environment, this.table, this.capabilities, this.limiter, lateAcks,
 				this::newProbe);
-		this.probeContext = new ProbeContext(environment, environment, environment, options, this.clock, this.health,
-				this.table, this.routing,
+		this.probeContext = new ProbeContext(environment, options, this.clock, this.health, this.table, this.routing,
 				new PingSender(options, this.table, this.capabilities, this.limiter, this.piggyback, this.antiEntropy),
 				this.probes);
 		this.pinger = new OneShotPinger(environment, this.table, this.limiter, this.runState, this.probes,
@@ -222,18 +219,18 @@ final class ProtocolWiring {
 				this.gossip, this.piggyback, this.refusalFilter, selfCheck);
 		this.sameHostProber = new SameHostCrashProber(environment, options, this.clock, this.table, this.capabilities,
 				this.probes, this::probeOnSameHost);
-		ProbeSchedule schedule = new ProbeSchedule(environment, environment, options, this.table, this.limiter);
+		ProbeSchedule schedule = new ProbeSchedule(environment, options, this.table, this.limiter);
 		this.detector = new FailureDetector(environment, options, this.clock, this.health, this.table, this.probes,
 				this.verifier, this.refusalFilter, this.joiner, this.isolation, schedule, selfCheck,
 				this.sameHostProber, this.reporter);
 		this.finalPingSender = new FinalPingSender(this.health, this.table, this.probes, this.routing,
 				this.verifier::onFinalPingUnanswered);
-		this.pingHandler = new PingHandler(environment, environment, options, this.clock, this.table, this.capabilities,
+		this.pingHandler = new PingHandler(environment, options, this.clock, this.table, this.capabilities,
 				this.piggyback, this.routing, this.antiEntropy, this.probes);
-		AckHandler ackHandler = new AckHandler(environment, environment, environment, this.clock, lateAcks, this.table,
-				this.capabilities, this.limiter, this.probes, this.routing, this.isolation, this.antiEntropy);
-		EventReplayProtection replayProtection = new EventReplayProtection(environment, environment, options,
-				this.clock, this.table, this.capabilities, this.limiter, ackHandler::roundTripNanos);
+		AckHandler ackHandler = new AckHandler(environment, this.clock, lateAcks, this.table, this.capabilities,
+				this.limiter, this.probes, this.routing, this.isolation, this.antiEntropy);
+		EventReplayProtection replayProtection = new EventReplayProtection(environment, options, this.clock, this.table,
+				this.capabilities, this.limiter, ackHandler::roundTripNanos);
 
 		this.eventProtocol = eventProtocolFactory
 			.apply(new EventProtocolBridge(environment, options, this.clock, this.table, finishing, this.capabilities,
@@ -242,9 +239,9 @@ final class ProtocolWiring {
 				this.pingHandler, ackHandler, this.antiEntropy, replayProtection, this.eventProtocol);
 		this.introducer = new TarantoolIntroducer(this.limiter, options, this.clock, this.table, this.capabilities,
 				this.pinger::pingVia);
-		this.receiver = new MessageReceiver(environment, environment, options, this.health, this.table, finishing,
-				this.limiter, this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip,
-				dispatcher, this.capabilities,
+		this.receiver = new MessageReceiver(environment, options, this.health, this.table, finishing, this.limiter,
+				this.runState, this.pauseRecovery, clusterFilter, this.duplicateDetector, this.gossip, dispatcher,
+				this.capabilities,
 				new TarantoolMessageHandler(this.table, this.gossip, this.introducer, deadJavaMembers, hostNameWarning),
 				deadJavaMembers);
 	}

@@ -63,15 +63,13 @@ public final class ProtocolFixture {
 			NoOpListeners listeners) {
 		this.environment = environment;
 		this.options = options;
-		this.health = new LocalHealth(this.environment, this.environment, this.options);
-		this.clock = new PauseAwareClock(this.environment, this.environment, this.options, this.health, listeners);
+		this.health = new LocalHealth(this.environment, this.options);
+		this.clock = new PauseAwareClock(this.environment, this.options, this.health, listeners);
 		CompactMemberStorage members = new CompactMemberStorage();
-		this.table = new MemberTable(this.environment, this.environment, this.environment, this.options, this.clock,
-				members, self, listeners, listeners);
-		this.capabilities = new CapabilityNegotiator(this.environment, this.environment, this.environment, this.options,
-				this.table);
-		this.addresses = new AmplificationLimiter(this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, members, (to, message) -> message, listeners);
+		this.table = new MemberTable(this.environment, this.options, this.clock, members, self, listeners, listeners);
+		this.capabilities = new CapabilityNegotiator(this.environment, this.options, this.table);
+		this.addresses = new AmplificationLimiter(this.environment, this.options, this.clock, this.health, this.table,
+				members, (to, message) -> message, listeners);
 	}
 
 	/** Returns the components of a complete protocol, for tests in any package. */
@@ -100,8 +98,8 @@ public final class ProtocolFixture {
 	}
 
 	public RumorDisseminator newDissemination() {
-		return new RumorDisseminator(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.capabilities, this.addresses);
+		return new RumorDisseminator(this.environment, this.options, this.clock, this.health, this.table,
+				this.capabilities, this.addresses);
 	}
 
 	public PiggybackSender newPiggybackSender(RumorDisseminator dissemination) {
@@ -109,8 +107,8 @@ public final class ProtocolFixture {
 	}
 
 	public ProbeRouting newProbeRouting(PiggybackSender messenger, IcmpRefusalFilter refusals) {
-		return new ProbeRouting(this.environment, this.environment, this.options, this.health, this.table,
-				this.capabilities, messenger, refusals);
+		return new ProbeRouting(this.environment, this.options, this.health, this.table, this.capabilities, messenger,
+				refusals);
 	}
 
 	public MissingMemberPinger newPingQueue(MissingMemberPinger.Pace pace, Predicate<MemberUri> isMissed,
@@ -119,8 +117,8 @@ public final class ProtocolFixture {
 	}
 
 	public PushPullExchange newPushPullExchange() {
-		return new PushPullExchange(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.capabilities, this.addresses);
+		return new PushPullExchange(this.environment, this.options, this.clock, this.health, this.table,
+				this.capabilities, this.addresses);
 	}
 
 	public MemberListDivergenceTracker newDivergenceTracker(PushPullExchange exchange) {
@@ -129,22 +127,20 @@ public final class ProtocolFixture {
 	}
 
 	public ProbeSchedule newProbeSchedule() {
-		return new ProbeSchedule(this.environment, this.environment, this.options, this.table, this.addresses);
+		return new ProbeSchedule(this.environment, this.options, this.table, this.addresses);
 	}
 
 	IcmpRefusalFilter newRefusalFilter(LifelineMonitor lifelines) {
-		return new IcmpRefusalFilter(this.environment, this.environment, this.environment, this.options, this.table,
-				this.capabilities, lifelines);
+		return new IcmpRefusalFilter(this.environment, this.options, this.table, this.capabilities, lifelines);
 	}
 
 	public DuplicateUriDetector newDuplicateUriDetector() {
-		return new DuplicateUriDetector(this.environment, this.environment, this.environment, this.options, this.table,
-				this.capabilities, addresses());
+		return new DuplicateUriDetector(this.environment, this.options, this.table, this.capabilities, addresses());
 	}
 
 	public EventReplayProtection newReplayProtection(LongSupplier roundTripNanos) {
-		return new EventReplayProtection(this.environment, this.environment, this.options, this.clock, this.table,
-				this.capabilities, this.addresses, roundTripNanos);
+		return new EventReplayProtection(this.environment, this.options, this.clock, this.table, this.capabilities,
+				this.addresses, roundTripNanos);
 	}
 
 	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
@@ -153,14 +149,14 @@ public final class ProtocolFixture {
 	}
 
 	public ForeignClusterFilter newForeignClusterFilter(RumorDisseminator dissemination, Consumer<MemberUri> contact) {
-		return new ForeignClusterFilter(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.table, this.capabilities, dissemination, contact);
+		return new ForeignClusterFilter(this.environment, this.options, this.clock, this.table, this.capabilities,
+				dissemination, contact);
 	}
 
 	MemberAdmission newAdmission(Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
 			Runnable onAbilitiesChanged) {
-		return new MemberAdmission(this.environment, this.environment, this.options, this.clock, this.table,
-				this.capabilities, this.addresses, isSeed, ping, onAbilitiesChanged);
+		return new MemberAdmission(this.environment, this.options, this.clock, this.table, this.capabilities,
+				this.addresses, isSeed, ping, onAbilitiesChanged);
 	}
 
 	public GossipHandler newGossipHandler(RumorDisseminator dissemination, LocalMemberAnnouncer self,
@@ -177,21 +173,19 @@ public final class ProtocolFixture {
 	}
 
 	public LocalMemberAnnouncer newLocalMember(RumorDisseminator dissemination) {
-		return new LocalMemberAnnouncer(this.environment, this.environment, this.environment, this.options, this.health,
-				this.table, this.capabilities, dissemination, newDuplicateUriDetector());
+		return new LocalMemberAnnouncer(this.environment, this.options, this.health, this.table, this.capabilities,
+				dissemination, newDuplicateUriDetector());
 	}
 
 	public AntiEntropyScheduler newAntiEntropyScheduler(RumorDisseminator dissemination,
 			BiConsumer<Rumor, Evidence> onRumor) {
 		PushPullExchange exchange = newPushPullExchange();
-		return new AntiEntropyScheduler(this.environment, this.environment, this.environment, this.options, this.clock,
-				this.health, this.table, this.capabilities, dissemination, exchange, newDivergenceTracker(exchange),
-				onRumor);
+		return new AntiEntropyScheduler(this.environment, this.options, this.clock, this.health, this.table,
+				this.capabilities, dissemination, exchange, newDivergenceTracker(exchange), onRumor);
 	}
 
 	public Suspicion newSuspicion(MemberUri suspect) {
-		return new Suspicion(this.environment, this.environment, this.options, this.clock, this.table, suspect,
-				new NoOpListeners());
+		return new Suspicion(this.environment, this.options, this.clock, this.table, suspect, new NoOpListeners());
 	}
 
 }

@@ -22,7 +22,7 @@ import io.membership.swim.state.CompactMemberStorage;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolOutput;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.state.Transport;
 import org.jspecify.annotations.Nullable;
@@ -85,9 +85,7 @@ public final class AmplificationLimiter {
 	 */
 	private static final int TASK_OVERHEAD_BYTES = 512;
 
-	private final Transport transport;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -112,11 +110,10 @@ public final class AmplificationLimiter {
 
 	private boolean validationDisabled;
 
-	public AmplificationLimiter(Transport transport, ProtocolOutput output, Supplier<MembershipOptions> options,
+	public AmplificationLimiter(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
 			PauseAwareClock clock, LocalHealth health, MemberTable table, CompactMemberStorage storage,
 			BiFunction<MemberUri, Message, Message> tarantoolFilter, Listener listener) {
-		this.transport = transport;
-		this.output = output;
+		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.health = health;
@@ -155,7 +152,7 @@ public final class AmplificationLimiter {
 	/** Adds credit to the address that a received packet names as its sender. */
 	public void onPacketReceived(MemberUri sender, int length) {
 		if (!isValidated(sender)) {
-			int bytes = this.transport.format().capacity(length);
+			int bytes = this.environment.format().capacity(length);
 			setCredit(sender, Math.min(creditOf(sender) + AMPLIFICATION_FACTOR * bytes, UNLIMITED - 1));
 		}
 	}
@@ -198,7 +195,7 @@ public final class AmplificationLimiter {
 	}
 
 	private int sizeOf(Message message) {
-		return this.transport.format().sizeOf(message);
+		return this.environment.format().sizeOf(message);
 	}
 
 	// Sending
@@ -228,7 +225,7 @@ public final class AmplificationLimiter {
 	/** Sends a message that the filter would change, if the credit covers it. */
 	void sendUnfiltered(MemberUri to, Message message) {
 		if (hasCreditFor(to, message)) {
-			this.transport.send(to, isValidated(to) ? message : charge(to, message));
+			this.environment.send(to, isValidated(to) ? message : charge(to, message));
 		}
 	}
 
@@ -240,7 +237,7 @@ public final class AmplificationLimiter {
 		Message filtered = this.tarantoolFilter.apply(to, message);
 		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
 				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
-		return isEmptyGossip ? SendResult.SENT : this.transport.send(to, filtered);
+		return isEmptyGossip ? SendResult.SENT : this.environment.send(to, filtered);
 	}
 
 	/**
@@ -249,7 +246,7 @@ public final class AmplificationLimiter {
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		Message part = isValidated(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
-		this.transport.probeRefusal(to, this.tarantoolFilter.apply(to, part), onRefused);
+		this.environment.probeRefusal(to, this.tarantoolFilter.apply(to, part), onRefused);
 	}
 
 	/**
@@ -266,7 +263,7 @@ public final class AmplificationLimiter {
 		int excess = excessOf(to, message);
 		while (excess > 0 && count > minCount) {
 			count--;
-			excess -= this.transport.format().sizeOfRumor(rumors.get(count));
+			excess -= this.environment.format().sizeOfRumor(rumors.get(count));
 		}
 		return message.isUrgent() ? message.withRumors(rumors.subList(0, count)) : null;
 	}
@@ -367,7 +364,7 @@ public final class AmplificationLimiter {
 	}
 
 	private void recordDrop() {
-		this.output.observer().dropped(DropReason.FORWARD_LIMITED);
+		this.environment.observer().dropped(DropReason.FORWARD_LIMITED);
 	}
 
 	/**

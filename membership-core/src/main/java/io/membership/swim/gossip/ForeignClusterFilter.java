@@ -20,9 +20,7 @@ import io.membership.support.BoundedMap;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolOutput;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +56,7 @@ public final class ForeignClusterFilter {
 
 	private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -92,17 +86,15 @@ public final class ForeignClusterFilter {
 	 * Creates the filter of one node.
 	 * @param ping pings a URI
 	 */
-	public ForeignClusterFilter(Scheduler scheduler, Transport transport, ProtocolOutput output,
-			Supplier<MembershipOptions> options, PauseAwareClock clock, MemberTable table,
-			CapabilityNegotiator capabilities, RumorDisseminator disseminator, Consumer<MemberUri> ping) {
-		this.scheduler = scheduler;
-		this.transport = transport;
-		this.output = output;
+	public ForeignClusterFilter(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator disseminator,
+			Consumer<MemberUri> ping) {
+		this.environment = environment;
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
-		this.pinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
+		this.pinger = new MissingMemberPinger(environment, options, clock, MissingMemberPinger.Pace.BATCHED,
 				table::isUnknown, ping);
 	}
 
@@ -126,7 +118,7 @@ public final class ForeignClusterFilter {
 		}
 		boolean isForeign = this.table.flags(sender).isForeign() || this.foreignUris.contains(sender);
 		if (isForeign) {
-			this.output.observer().dropped(DropReason.OTHER_CLUSTER);
+			this.environment.observer().dropped(DropReason.OTHER_CLUSTER);
 		}
 		return isForeign;
 	}
@@ -140,9 +132,9 @@ public final class ForeignClusterFilter {
 	private boolean isFromAnotherCluster(@Nullable CapabilityAnnouncement announcement, @Nullable MemberUri subject,
 			@Nullable MemberUri sender) {
 		if (announcement != null && this.capabilities.sendsClusterTag()
-				&& !this.transport.clusters().contains(announcement.cluster())) {
+				&& !this.environment.clusters().contains(announcement.cluster())) {
 			MemberUri foreignUri = (subject != null) ? subject : sender;
-			this.output.onForeignCluster(foreignUri, announcement.cluster());
+			this.environment.onForeignCluster(foreignUri, announcement.cluster());
 			if (foreignUri != null && !this.table.isSelf(foreignUri)) {
 				markForeign(foreignUri);
 			}
@@ -190,7 +182,7 @@ public final class ForeignClusterFilter {
 	 * @param reporter the sender of the rumor, or {@code null} if unknown
 	 */
 	boolean rejectIfUnverified(Rumor rumor, @Nullable MemberUri reporter) {
-		boolean isNamed = this.transport.cluster() != 0 && !this.transport.format().isAuthenticated();
+		boolean isNamed = this.environment.cluster() != 0 && !this.environment.format().isAuthenticated();
 		if ((!isNamed && this.foreignUris.isEmpty()) || this.table.get(rumor.uri()) != null) {
 			return false;
 		}
@@ -205,7 +197,7 @@ public final class ForeignClusterFilter {
 		}
 		if (rumor.isAlive() && this.pingBackoffs
 			.computeIfAbsent(rumor.uri(),
-					(uri) -> new Backoff(this.scheduler::nanoTime, () -> this.options.get().protocolPeriod(),
+					(uri) -> new Backoff(this.environment::nanoTime, () -> this.options.get().protocolPeriod(),
 							() -> MAX_BACKOFF))
 			.tryAcquire()) {
 			this.pinger.enqueue(rumor.uri());

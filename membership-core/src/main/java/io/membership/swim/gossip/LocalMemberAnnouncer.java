@@ -19,9 +19,7 @@ import io.membership.support.Backoff;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.ProtocolOutput;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,11 +56,7 @@ public final class LocalMemberAnnouncer {
 
 	private static final Logger logger = LoggerFactory.getLogger(LocalMemberAnnouncer.class);
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -83,19 +77,17 @@ public final class LocalMemberAnnouncer {
 	/** The payload that was set after the leave, which only the next start announces. */
 	private @Nullable Payload unannouncedPayload;
 
-	public LocalMemberAnnouncer(Scheduler scheduler, Transport transport, ProtocolOutput output,
-			Supplier<MembershipOptions> options, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, RumorDisseminator disseminator, DuplicateUriDetector duplicateDetector) {
-		this.scheduler = scheduler;
-		this.transport = transport;
-		this.output = output;
+	public LocalMemberAnnouncer(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
+			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator disseminator,
+			DuplicateUriDetector duplicateDetector) {
+		this.environment = environment;
 		this.options = options;
 		this.health = health;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
 		this.duplicateDetector = duplicateDetector;
-		this.correctionBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(),
+		this.correctionBackoff = new Backoff(environment::nanoTime, () -> options.get().protocolPeriod(),
 				() -> Duration.ofMinutes(10));
 	}
 
@@ -113,7 +105,7 @@ public final class LocalMemberAnnouncer {
 	 */
 	public void announceAlive(long minIncarnation, Payload payload) {
 		long lowest = (this.table.isTarantoolMode() && !payload.toMap().isEmpty()) ? 2 : 1;
-		long seconds = this.capabilities.usesBootIds() ? TimeUnit.MICROSECONDS.toSeconds(this.scheduler.nowMicros())
+		long seconds = this.capabilities.usesBootIds() ? TimeUnit.MICROSECONDS.toSeconds(this.environment.nowMicros())
 				: 0;
 		announce(MemberStatus.ALIVE, Math.max(Math.max(minIncarnation, lowest), seconds), payload,
 				Evidence.own(Cause.STARTED));
@@ -121,7 +113,7 @@ public final class LocalMemberAnnouncer {
 
 	public Payload payload() {
 		Payload payload = (this.unannouncedPayload != null) ? this.unannouncedPayload : this.table.self().payload();
-		return (payload != null) ? payload : this.transport.format().emptyPayload();
+		return (payload != null) ? payload : this.environment.format().emptyPayload();
 	}
 
 	public void updatePayload(Map<String, ? extends @Nullable Object> changes) {
@@ -173,7 +165,7 @@ public final class LocalMemberAnnouncer {
 	}
 
 	public void checkFits(Payload payload) {
-		PacketSizeValidator.checkPayload(payload, this.table.selfUri(), this.transport.format(), this.options.get());
+		PacketSizeValidator.checkPayload(payload, this.table.selfUri(), this.environment.format(), this.options.get());
 	}
 
 	// Rumors about this node
@@ -201,7 +193,7 @@ public final class LocalMemberAnnouncer {
 		// This process may have been restored from a VM snapshot and be reusing packet
 		// sequence numbers. Peers would drop such packets as replays, so start a new
 		// session.
-		this.transport.format().renewSessionKey();
+		this.environment.format().renewSessionKey();
 		announce(MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(),
 				Evidence.reported(Cause.REFUTED, evidence.reporter())
 					.accusedBy(rumor.supplement().suspectedBy(), rumor.supplement().refused()));
@@ -260,7 +252,7 @@ public final class LocalMemberAnnouncer {
 		boolean isImplausible = known != null && rumor.incarnation() - known.incarnation() > MAX_INCARNATION_JUMP
 				&& (this.table.isSelf(rumor.uri()) || known.bootId() != RumorExtensionFields.UNKNOWN);
 		if (isImplausible) {
-			this.output.observer().dropped(DropReason.IMPLAUSIBLE);
+			this.environment.observer().dropped(DropReason.IMPLAUSIBLE);
 		}
 		return isImplausible;
 	}

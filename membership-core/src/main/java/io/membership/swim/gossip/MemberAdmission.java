@@ -26,8 +26,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolOutput;
-import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,9 +79,7 @@ public final class MemberAdmission {
 
 	private static final Duration MAX_TRIAL_PERIOD = Duration.ofHours(1);
 
-	private final Scheduler scheduler;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -140,12 +137,11 @@ public final class MemberAdmission {
 	 * @param onCapabilitiesChanged called when this node starts or stops comparing member
 	 * list digests
 	 */
-	public MemberAdmission(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
+	public MemberAdmission(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
 			Predicate<MemberUri> isSeed, BiConsumer<MemberUri, Consumer<ProbeResult>> ping,
 			Runnable onCapabilitiesChanged) {
-		this.scheduler = scheduler;
-		this.output = output;
+		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
@@ -157,11 +153,11 @@ public final class MemberAdmission {
 			Evidence report = this.tombstonedReports.remove(uri);
 			ping.accept(uri, (result) -> onPingResult(uri, (report != null) ? report.reporter() : null, result));
 		};
-		this.tombstonedPinger = new MissingMemberPinger(scheduler, options, clock,
+		this.tombstonedPinger = new MissingMemberPinger(environment, options, clock,
 				MissingMemberPinger.Pace.ONE_PER_PERIOD, this::isStillTombstoned, pingRejected);
-		this.rejectedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
+		this.rejectedPinger = new MissingMemberPinger(environment, options, clock, MissingMemberPinger.Pace.BATCHED,
 				table::isUnknown, pingRejected);
-		this.trialBackoff = new Backoff(scheduler::nanoTime, () -> options.get().antiEntropyPeriod(),
+		this.trialBackoff = new Backoff(environment::nanoTime, () -> options.get().antiEntropyPeriod(),
 				() -> MAX_TRIAL_PERIOD);
 		this.trialTimer = clock.timer();
 		this.capacityCheck = clock.timer();
@@ -200,7 +196,7 @@ public final class MemberAdmission {
 				|| this.table.hasRoomForPayload(rumor)) {
 			return rumor;
 		}
-		this.output.observer().dropped(DropReason.OVERSIZED);
+		this.environment.observer().dropped(DropReason.OVERSIZED);
 		if (!this.payloadLogged) {
 			this.payloadLogged = true;
 			logger.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum "
@@ -252,7 +248,7 @@ public final class MemberAdmission {
 	}
 
 	private void reject(Rumor candidate) {
-		this.output.observer().dropped(DropReason.TOO_MANY_MEMBERS);
+		this.environment.observer().dropped(DropReason.TOO_MANY_MEMBERS);
 		if (!this.isFull) {
 			this.isFull = true;
 			logger.atWarn()
@@ -268,7 +264,7 @@ public final class MemberAdmission {
 			this.table.departed().addTombstone(candidate);
 			return;
 		}
-		this.lastRejectedNanos = this.scheduler.nanoTime();
+		this.lastRejectedNanos = this.environment.nanoTime();
 		if (this.rejected.remove(candidate.uri()) || this.rejected.size() < MAX_REJECTED) {
 			this.rejected.add(candidate.uri());
 		}
@@ -289,7 +285,7 @@ public final class MemberAdmission {
 	 * trial then ends, and this node compares member list digests again.
 	 */
 	private void continueTrial() {
-		if (this.scheduler.nanoTime() - this.lastRejectedNanos < this.trialBackoff.currentDelay().toNanos()) {
+		if (this.environment.nanoTime() - this.lastRejectedNanos < this.trialBackoff.currentDelay().toNanos()) {
 			this.trialTimer.schedule(this.trialBackoff.currentDelay().dividedBy(PINGS_PER_TRIAL), this::continueTrial);
 			pingRejectedMembers(1);
 		}

@@ -20,10 +20,9 @@ import io.membership.support.Backoff;
 import io.membership.support.BoundedMap;
 import io.membership.support.RandomOrderIterator;
 import io.membership.swim.gossip.MissingMemberPinger;
-import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,9 +95,7 @@ public final class ClusterJoiner {
 	 */
 	private static final double SLOW_BACKOFF_FACTOR = 33.0 / 32;
 
-	private final Scheduler scheduler;
-
-	private final AddressResolver resolver;
+	private final ProtocolEnvironment environment;
 
 	private final MemberTable table;
 
@@ -139,11 +136,9 @@ public final class ClusterJoiner {
 	 * @param ping pings one URI
 	 * @param broadcast broadcasts a ping to a UDP port on the local networks
 	 */
-	public ClusterJoiner(Scheduler scheduler, AddressResolver resolver, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, Consumer<MemberUri> ping, IntConsumer broadcast,
-			Predicate<MemberUri> isTarantoolNode) {
-		this.scheduler = scheduler;
-		this.resolver = resolver;
+	public ClusterJoiner(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, Consumer<MemberUri> ping, IntConsumer broadcast, Predicate<MemberUri> isTarantoolNode) {
+		this.environment = environment;
 		this.table = table;
 		this.options = options;
 		this.ping = (uri) -> {
@@ -152,11 +147,12 @@ public final class ClusterJoiner {
 		};
 		this.broadcast = broadcast;
 		this.isTarantoolNode = isTarantoolNode;
-		this.seedPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.BATCHED,
+		this.seedPinger = new MissingMemberPinger(environment, options, clock, MissingMemberPinger.Pace.BATCHED,
 				this::needsContact, this.ping);
-		this.contactPinger = new MissingMemberPinger(scheduler, options, clock, MissingMemberPinger.Pace.ONE_BY_ONE,
+		this.contactPinger = new MissingMemberPinger(environment, options, clock, MissingMemberPinger.Pace.ONE_BY_ONE,
 				table::isUnknown, this.ping);
-		this.seedBackoff = new Backoff(scheduler::nanoTime, () -> options.get().protocolPeriod(), this::maxSeedBackoff);
+		this.seedBackoff = new Backoff(environment::nanoTime, () -> options.get().protocolPeriod(),
+				this::maxSeedBackoff);
 	}
 
 	// Seeds
@@ -168,7 +164,7 @@ public final class ClusterJoiner {
 	public void join(Collection<MemberUri> newSeeds, int newBroadcastPort) {
 		this.seeds = newSeeds;
 		this.broadcastPort = newBroadcastPort;
-		this.lastLookupNanos = this.scheduler.nanoTime();
+		this.lastLookupNanos = this.environment.nanoTime();
 		contactSeeds();
 	}
 
@@ -186,7 +182,7 @@ public final class ClusterJoiner {
 		if (this.lastLookupNanos == null || this.table.hasLeft()) {
 			return;
 		}
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		boolean isAlone = !this.table.hasAlivePeer();
 		List<MemberUri> missing = new ArrayList<>();
 		for (MemberUri seed : this.seeds) {
@@ -204,16 +200,16 @@ public final class ClusterJoiner {
 		List<MemberUri> targets = this.discovered.isEmpty() ? missing
 				: Stream.concat(missing.stream(), sampleMissing(this.discovered.stream()).stream()).toList();
 		this.isSearching = isAlone || !targets.isEmpty();
-		this.resolver.findSeeds(this::onSeedsDiscovered);
+		this.environment.findSeeds(this::onSeedsDiscovered);
 		if (!this.isSearching) {
 			this.seedBackoff.reset().next();
 			return;
 		}
-		boolean isAwaitingDns = isAlone && this.resolver.hasUnresolvedSeed(missing);
+		boolean isAwaitingDns = isAlone && this.environment.hasUnresolvedSeed(missing);
 		Duration delay = isAwaitingDns ? this.seedBackoff.next(SLOW_BACKOFF_FACTOR) : this.seedBackoff.next();
 		this.seedPinger.startRound(targets, jittered(delay, SEED_JITTER), this::contactSeeds);
 		if (isAlone && this.broadcastPort != 0) {
-			this.lastBroadcastNanos = this.scheduler.nanoTime();
+			this.lastBroadcastNanos = this.environment.nanoTime();
 			this.broadcast.accept(this.broadcastPort);
 		}
 	}
@@ -241,13 +237,13 @@ public final class ClusterJoiner {
 
 	private List<MemberUri> sampleMissing(Stream<MemberUri> uris) {
 		return sample(uris
-			.filter((uri) -> needsContact(uri) && this.resolver.membersAt(uri).stream().allMatch(this::needsContact))
+			.filter((uri) -> needsContact(uri) && this.environment.membersAt(uri).stream().allMatch(this::needsContact))
 			.toList(), MAX_SEEDS_PER_ROUND);
 	}
 
 	private void recordRequest(MemberUri uri) {
 		if (!this.table.hasAlivePeer()) {
-			this.requestNanos.put(uri, this.scheduler.nanoTime());
+			this.requestNanos.put(uri, this.environment.nanoTime());
 		}
 	}
 
@@ -256,7 +252,7 @@ public final class ClusterJoiner {
 	 * to another name of this node cannot.
 	 */
 	public boolean isAwaitingAnswer() {
-		return this.resolver.isLookupRunning() || isRecent(this.lastBroadcastNanos)
+		return this.environment.isLookupRunning() || isRecent(this.lastBroadcastNanos)
 				|| this.requestNanos.entrySet()
 					.stream()
 					.anyMatch((request) -> isRecent(request.getValue()) && isMissing(request.getKey()));
@@ -264,7 +260,7 @@ public final class ClusterJoiner {
 
 	/** Allows twice the ack timeout, because a JVM that has just started is slow. */
 	private boolean isRecent(@Nullable Long nanos) {
-		return nanos != null && this.scheduler.nanoTime() - nanos < 2 * this.options.get().ackTimeout().toNanos();
+		return nanos != null && this.environment.nanoTime() - nanos < 2 * this.options.get().ackTimeout().toNanos();
 	}
 
 	/** Returns the configured seeds and a limited number of the discovered seeds. */
@@ -290,7 +286,7 @@ public final class ClusterJoiner {
 	 * under its host name.
 	 */
 	private boolean isMissing(MemberUri uri) {
-		return !isAlive(uri) && this.resolver.membersAt(uri).stream().noneMatch(this::isAlive);
+		return !isAlive(uri) && this.environment.membersAt(uri).stream().noneMatch(this::isAlive);
 	}
 
 	/**
@@ -312,7 +308,7 @@ public final class ClusterJoiner {
 	public void rejoin(Collection<MemberUri> known) {
 		this.contacts = sample(List.copyOf(known), MAX_CONTACTS);
 		startContactRound(MIN_CONTACT_ROUNDS,
-				new Backoff(this.scheduler::nanoTime, () -> Duration.ofSeconds(1), () -> MAX_BACKOFF));
+				new Backoff(this.environment::nanoTime, () -> Duration.ofSeconds(1), () -> MAX_BACKOFF));
 	}
 
 	private void startContactRound(int rounds, Backoff backoff) {
@@ -334,11 +330,11 @@ public final class ClusterJoiner {
 
 	/** Returns a random sample of up to {@code limit} URIs. */
 	private List<MemberUri> sample(List<MemberUri> uris, int limit) {
-		return new RandomOrderIterator<>(this.scheduler.random(), uris.size(), uris::get).take(limit, (any) -> true);
+		return new RandomOrderIterator<>(this.environment.random(), uris.size(), uris::get).take(limit, (any) -> true);
 	}
 
 	private Duration jittered(Duration delay, double jitter) {
-		return Duration.ofNanos((long) (delay.toNanos() * (1 - jitter * this.scheduler.random().nextDouble())));
+		return Duration.ofNanos((long) (delay.toNanos() * (1 - jitter * this.environment.random().nextDouble())));
 	}
 
 }

@@ -7,9 +7,8 @@ import java.util.stream.Stream;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Rumor;
-import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,9 +44,7 @@ public final class IsolationDetector {
 
 	private static final Logger logger = LoggerFactory.getLogger(IsolationDetector.class);
 
-	private final Scheduler scheduler;
-
-	private final AddressResolver resolver;
+	private final ProtocolEnvironment environment;
 
 	private final MemberTable table;
 
@@ -68,14 +65,13 @@ public final class IsolationDetector {
 
 	private boolean standalone;
 
-	public IsolationDetector(Scheduler scheduler, AddressResolver resolver, MemberTable table, ClusterJoiner joiner,
+	public IsolationDetector(ProtocolEnvironment environment, MemberTable table, ClusterJoiner joiner,
 			HostNameWarning hostNameWarning) {
-		this.scheduler = scheduler;
-		this.resolver = resolver;
+		this.environment = environment;
 		this.table = table;
 		this.joiner = joiner;
 		this.hostNameWarning = hostNameWarning;
-		this.lastResponseNanos = scheduler.nanoTime();
+		this.lastResponseNanos = environment.nanoTime();
 	}
 
 	/**
@@ -83,7 +79,7 @@ public final class IsolationDetector {
 	 * target of the probe or an indirect prober.
 	 */
 	public void recordResponse() {
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		if (this.isolated) {
 			logger.info("This node is receiving responses again. No other member or seed had responded for {} s",
 					secondsSinceResponse(now));
@@ -101,7 +97,7 @@ public final class IsolationDetector {
 	}
 
 	public void onPeriodStart() {
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		boolean isAlone = !this.table.hasAlivePeer();
 		this.standalone = isAlone && !expectsResponse();
 		if (this.standalone) {
@@ -113,7 +109,7 @@ public final class IsolationDetector {
 		if (this.isolated && !wasIsolated) {
 			warn(now);
 			this.hostNameWarning.onIsolated();
-			this.resolver.onIsolated(expectedResponders());
+			this.environment.onIsolated(expectedResponders());
 		}
 	}
 
@@ -124,7 +120,7 @@ public final class IsolationDetector {
 	 */
 	private boolean expectsResponse() {
 		return !expectedResponders().isEmpty()
-				|| (!this.table.hasAlivePeer() && this.resolver.isSeedDiscoveryFailing());
+				|| (!this.table.hasAlivePeer() && this.environment.isSeedDiscoveryFailing());
 	}
 
 	/** Returns some of the seeds and members that should respond, for the warning. */
@@ -159,7 +155,7 @@ public final class IsolationDetector {
 	private boolean shouldRespond(MemberUri uri) {
 		boolean isMember = this.table.get(uri) != null;
 		return !this.table.hasStatus(uri, MemberStatus.LEFT) && !this.table.isSelf(uri)
-				&& this.resolver.membersAt(uri)
+				&& this.environment.membersAt(uri)
 					.stream()
 					.noneMatch((other) -> this.table.isSelf(other)
 							|| (!isMember && this.table.hasStatus(other, MemberStatus.LEFT)));

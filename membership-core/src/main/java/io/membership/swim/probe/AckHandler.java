@@ -8,12 +8,10 @@ import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.join.IsolationDetector;
-import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.sync.AntiEntropyScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +33,7 @@ public final class AckHandler {
 	 */
 	private static final long MAX_TIMESTAMP_ERROR_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
-
-	private final AddressResolver resolver;
+	private final ProtocolEnvironment environment;
 
 	private final PauseAwareClock clock;
 
@@ -61,13 +55,10 @@ public final class AckHandler {
 
 	private long roundTripNanos;
 
-	public AckHandler(Scheduler scheduler, Transport transport, AddressResolver resolver, PauseAwareClock clock,
-			LateAckDetector lateAcks, MemberTable table, CapabilityNegotiator capabilities,
-			AmplificationLimiter limiter, InflightProbes probes, ProbeRouting routing, IsolationDetector isolation,
-			AntiEntropyScheduler antiEntropy) {
-		this.scheduler = scheduler;
-		this.transport = transport;
-		this.resolver = resolver;
+	public AckHandler(ProtocolEnvironment environment, PauseAwareClock clock, LateAckDetector lateAcks,
+			MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter, InflightProbes probes,
+			ProbeRouting routing, IsolationDetector isolation, AntiEntropyScheduler antiEntropy) {
+		this.environment = environment;
 		this.clock = clock;
 		this.lateAcks = lateAcks;
 		this.table = table;
@@ -163,13 +154,13 @@ public final class AckHandler {
 		}
 		this.routing.recordRelay(probe.target(), probe.target().equals(sender) ? null : sender);
 		if (probe.target().equals(sender)) {
-			this.resolver.confirmAddress(probe.target());
+			this.environment.confirmAddress(probe.target());
 			if (probe.isKnownOnlyToTarget()) {
 				this.limiter.markValidated(probe.target());
 			}
 		}
 		else if (probe.isDirect()) {
-			this.resolver.recheckAddress(probe.target());
+			this.environment.recheckAddress(probe.target());
 		}
 	}
 
@@ -194,7 +185,7 @@ public final class AckHandler {
 		if (probe.isSinglePing() && !this.table.isSelf(target)) {
 			this.routing.recordRoundTrip(elapsed);
 		}
-		this.table.recordAck(target, answer.clockDelta(this.scheduler.nowMicros(), elapsed),
+		this.table.recordAck(target, answer.clockDelta(this.environment.nowMicros(), elapsed),
 				probe.isSinglePing() ? elapsed : null);
 		if (digest != null) {
 			this.antiEntropy.syncIfDifferent(target, digest);
@@ -213,11 +204,11 @@ public final class AckHandler {
 		if (probe.isDirect()) {
 			this.roundTripNanos = probe.elapsed().toNanos();
 		}
-		this.transport.format().markSenderFresh(this.clock.nanoTime());
+		this.environment.format().markSenderFresh(this.clock.nanoTime());
 	}
 
 	private boolean isTimestampPlausible(MemberUri member, long micros) {
-		double clockOffsetNanos = 1000.0 * (micros - this.scheduler.nowMicros());
+		double clockOffsetNanos = 1000.0 * (micros - this.environment.nowMicros());
 		if (Math.abs(clockOffsetNanos) <= MAX_TIMESTAMP_ERROR_NANOS) {
 			return true;
 		}

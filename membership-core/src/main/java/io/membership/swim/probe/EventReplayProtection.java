@@ -21,8 +21,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +62,7 @@ public final class EventReplayProtection {
 
 	private static final int MAX_CHALLENGES = 64;
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -84,11 +81,10 @@ public final class EventReplayProtection {
 	/** The latest challenge for each recently challenged member. */
 	private final Map<MemberUri, Challenge> challenges = new BoundedMap<>(MAX_CHALLENGES);
 
-	public EventReplayProtection(Scheduler scheduler, Transport transport, Supplier<MembershipOptions> options,
+	public EventReplayProtection(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
 			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, AmplificationLimiter limiter,
 			LongSupplier roundTripNanos) {
-		this.scheduler = scheduler;
-		this.transport = transport;
+		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
@@ -120,7 +116,7 @@ public final class EventReplayProtection {
 	 */
 	public void challengeUnprovenSource(ProbeData ping) {
 		MemberUri source = ping.source();
-		if (!this.transport.format().wasSentSince(this.startNanos) && this.capabilities.ownCapabilities() != 0
+		if (!this.environment.format().wasSentSince(this.startNanos) && this.capabilities.ownCapabilities() != 0
 				&& this.table.isSelf(ping.target()) && !ping.extra().containsKey(BOOT_ID_KEY) && source != null
 				&& !this.table.isSelf(source) && this.table.get(source) != null) {
 			challenge(source);
@@ -142,14 +138,14 @@ public final class EventReplayProtection {
 		if (elapsed < 0 || elapsed > PROOF_VALIDITY_NANOS) {
 			return false;
 		}
-		this.transport.format().markSenderFresh(sentNanos);
+		this.environment.format().markSenderFresh(sentNanos);
 		this.capabilities.recordTargetAnnouncement(data);
 		Challenge lastChallenge = this.challenges.get(sender);
 		if (lastChallenge == null || lastChallenge.clockLagNanos != null) {
 			return false;
 		}
 		long clockLag = TimeUnit.MICROSECONDS.toNanos(Math.max(0, data.sentAt() - data.answeredAt()));
-		this.challenges.put(sender, new Challenge(this.scheduler.nanoTime(), clockLag, lastChallenge.isRetry));
+		this.challenges.put(sender, new Challenge(this.environment.nanoTime(), clockLag, lastChallenge.isRetry));
 		return true;
 	}
 
@@ -158,7 +154,7 @@ public final class EventReplayProtection {
 	 * still pending.
 	 */
 	public void challenge(MemberUri member) {
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		Challenge lastChallenge = this.challenges.get(member);
 		if (lastChallenge != null && lastChallenge.clockLagNanos == null
 				&& now - lastChallenge.nanos < retryInterval().toNanos()) {
@@ -168,7 +164,7 @@ public final class EventReplayProtection {
 		Map<String, Long> token = new LinkedHashMap<>();
 		token.put(BOOT_ID_KEY, this.capabilities.bootId());
 		token.put(UPTIME_KEY, TimeUnit.NANOSECONDS.toMillis(this.clock.nanoTime() - this.startNanos));
-		ProbeData data = new ProbeData(this.table.selfUri(), member, this.scheduler.nowMicros(), ProbeData.UNKNOWN,
+		ProbeData data = new ProbeData(this.table.selfUri(), member, this.environment.nowMicros(), ProbeData.UNKNOWN,
 				token);
 		Message ping = new Message.Ping(this.table.selfUri(), this.capabilities.withAnnouncement(data), List.of());
 		if (this.limiter.hasCreditFor(member, ping)) {
@@ -204,7 +200,7 @@ public final class EventReplayProtection {
 	 * by more than 50 s, the event is older than this process.
 	 */
 	public Verdict check(MemberUri sender, long ageNanos, long marginNanos) {
-		boolean proven = this.transport.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
+		boolean proven = this.environment.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
 		Verdict verdict = proven ? checkAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
 		if (verdict == Verdict.UNPROVEN) {
 			challenge(sender);
@@ -226,7 +222,7 @@ public final class EventReplayProtection {
 	 * present, the result is {@code UNPROVEN} until the sender has answered a challenge.
 	 */
 	private Verdict checkAge(MemberUri sender, long ageNanos, long marginNanos) {
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		Rumor known = this.table.get(sender);
 		DepartedMembers.Absence absence = (known != null && known.status() != MemberStatus.LEFT)
 				? this.table.departed().lastAbsence(sender) : null;

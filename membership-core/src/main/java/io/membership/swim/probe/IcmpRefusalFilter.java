@@ -13,11 +13,9 @@ import io.membership.packet.Message.Capability;
 import io.membership.packet.Rumor;
 import io.membership.support.BoundedMap;
 import io.membership.swim.gossip.DeathVerifier;
-import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,11 +47,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	private static final Logger logger = LoggerFactory.getLogger(IcmpRefusalFilter.class);
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
-
-	private final AddressResolver resolver;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -74,17 +68,14 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	private long localFaultUntilNanos;
 
-	public IcmpRefusalFilter(Scheduler scheduler, Transport transport, AddressResolver resolver,
-			Supplier<MembershipOptions> options, MemberTable table, CapabilityNegotiator capabilities,
-			LifelineMonitor lifelines) {
-		this.scheduler = scheduler;
-		this.transport = transport;
-		this.resolver = resolver;
+	public IcmpRefusalFilter(ProtocolEnvironment environment, Supplier<MembershipOptions> options, MemberTable table,
+			CapabilityNegotiator capabilities, LifelineMonitor lifelines) {
+		this.environment = environment;
 		this.options = options;
 		this.table = table;
 		this.capabilities = capabilities;
 		this.lifelines = lifelines;
-		this.localFaultUntilNanos = scheduler.nanoTime();
+		this.localFaultUntilNanos = environment.nanoTime();
 	}
 
 	/**
@@ -93,7 +84,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	public boolean record(MemberUri member) {
 		Rumor known = this.table.get(member);
 		if (known != null && !known.isGone() && this.table.flags(member).via() == null) {
-			long now = this.scheduler.nanoTime();
+			long now = this.environment.nanoTime();
 			this.refusals.values()
 				.removeIf((refusal) -> now - refusal.nanos() >= this.options.get().suspectTimeout().toNanos());
 			this.refusals.put(member, new Refusal(known.incarnation(), now));
@@ -110,7 +101,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	}
 
 	public void lifelineBroke(MemberUri member) {
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		this.brokenLifelines.values().removeIf((nanos) -> now - nanos >= this.options.get().protocolPeriod().toNanos());
 		this.brokenLifelines.put(member, now);
 		if (this.brokenLifelines.size() >= LOCAL_FAULT_THRESHOLD) {
@@ -134,7 +125,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 		Refusal refusal = this.refusals.get(member);
 		Rumor known = this.table.get(member);
 		return refusal != null && known != null && known.incarnation() == refusal.incarnation()
-				&& this.scheduler.nanoTime() - refusal.nanos() < this.options.get().ackTimeout().toNanos()
+				&& this.environment.nanoTime() - refusal.nanos() < this.options.get().ackTimeout().toNanos()
 				&& isCredible(member);
 	}
 
@@ -158,7 +149,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	public boolean mayShortenSuspicion(MemberUri member) {
 		boolean expectsBrokenLifeline = this.lifelines.isAnyIntact()
 				&& this.capabilities.isSupportedBy(member, Capability.LIFELINES);
-		return !isLocalFaultSuspected() && !this.transport.isReachedOnlyByTcp(member)
+		return !isLocalFaultSuspected() && !this.environment.isReachedOnlyByTcp(member)
 				&& (!expectsBrokenLifeline || this.table.flags(member).isLifelineBroken());
 	}
 
@@ -169,7 +160,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 	private boolean areOnSeveralHosts(Set<MemberUri> members) {
 		List<MemberUri> oneOfEachHost = new ArrayList<>(LOCAL_FAULT_THRESHOLD);
 		for (MemberUri member : members) {
-			if (oneOfEachHost.stream().noneMatch((other) -> this.resolver.isSameHost(member, other))) {
+			if (oneOfEachHost.stream().noneMatch((other) -> this.environment.isSameHost(member, other))) {
 				oneOfEachHost.add(member);
 			}
 			if (oneOfEachHost.size() == LOCAL_FAULT_THRESHOLD) {
@@ -186,7 +177,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 
 	@Override
 	public boolean isLocalFaultSuspected() {
-		return this.scheduler.nanoTime() - this.localFaultUntilNanos < 0;
+		return this.environment.nanoTime() - this.localFaultUntilNanos < 0;
 	}
 
 	private void suspectLocalFault(String symptom, Set<MemberUri> members) {
@@ -194,7 +185,7 @@ public final class IcmpRefusalFilter implements DeathVerifier.LocalEvidence {
 			logger.info("This node {}, which suggests a problem with the local network. Until the problem clears,"
 					+ " detecting crashed members may take longer. members={}", symptom, List.copyOf(members));
 		}
-		this.localFaultUntilNanos = this.scheduler.nanoTime() + this.options.get().suspectTimeout().toNanos();
+		this.localFaultUntilNanos = this.environment.nanoTime() + this.options.get().suspectTimeout().toNanos();
 	}
 
 	private record Refusal(long incarnation, long nanos) {

@@ -19,8 +19,7 @@ import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolOutput;
-import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.ProtocolEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.swim.sync.AntiEntropyScheduler;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +70,7 @@ public final class PingHandler {
 		.thenComparing((data) -> Objects.requireNonNull(data.source()))
 		.thenComparing((data) -> Objects.requireNonNull(data.target()));
 
-	private final Scheduler scheduler;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -103,11 +100,10 @@ public final class PingHandler {
 
 	private long windowStartNanos;
 
-	public PingHandler(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options,
-			PauseAwareClock clock, MemberTable table, CapabilityNegotiator capabilities, PiggybackSender piggyback,
-			ProbeRouting routing, AntiEntropyScheduler antiEntropy, InflightProbes probes) {
-		this.scheduler = scheduler;
-		this.output = output;
+	public PingHandler(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, CapabilityNegotiator capabilities, PiggybackSender piggyback, ProbeRouting routing,
+			AntiEntropyScheduler antiEntropy, InflightProbes probes) {
+		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.table = table;
@@ -116,14 +112,14 @@ public final class PingHandler {
 		this.routing = routing;
 		this.antiEntropy = antiEntropy;
 		this.probes = probes;
-		this.windowStartNanos = scheduler.nanoTime();
+		this.windowStartNanos = environment.nanoTime();
 	}
 
 	public void receive(Message.Ping ping) {
 		MemberUri sender = ping.sender();
 		MemberUri target = ping.data().target();
 		if (target == null || sender == null) {
-			this.output.observer().dropped(DropReason.INCOMPLETE);
+			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (this.table.isSelf(target)) {
 			answer(ping.data(), sender);
@@ -208,13 +204,13 @@ public final class PingHandler {
 	public void answer(Message.ShortPing ping) {
 		MemberUri source = ping.sender();
 		if (source == null) {
-			this.output.observer().dropped(DropReason.INCOMPLETE);
+			this.environment.observer().dropped(DropReason.INCOMPLETE);
 			return;
 		}
 		long digest = this.table.digest();
 		this.antiEntropy.recordDigest(source, ping.digest());
 		this.piggyback.send(source, (rumors) -> new Message.ShortAck(this.table.selfUri(), ping.sequence(), digest,
-				this.scheduler.nowMicros(), rumors), digest != ping.digest());
+				this.environment.nowMicros(), rumors), digest != ping.digest());
 	}
 
 	/** Forwards an ACK to the source of its probe, and cancels the pending NACK. */
@@ -236,12 +232,12 @@ public final class PingHandler {
 	}
 
 	private boolean drop(DropReason reason) {
-		this.output.observer().dropped(reason);
+		this.environment.observer().dropped(reason);
 		return false;
 	}
 
 	private boolean tryAcquireForwardPermit(MemberUri source) {
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		if (now - this.windowStartNanos >= this.options.get().protocolPeriod().toNanos()) {
 			this.windowStartNanos = now;
 			this.forwardCounts.clear();

@@ -3,16 +3,13 @@ package io.membership.swim.probe;
 import java.util.function.Supplier;
 
 import io.membership.MembershipOptions;
-import io.membership.swim.state.AddressResolver;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolOutput;
-import io.membership.swim.state.Scheduler;
+import io.membership.swim.state.ProtocolEnvironment;
 
 /** The parts of a node that all its probes use. */
-public record ProbeContext(Scheduler scheduler, AddressResolver resolver, ProtocolOutput output,
-		Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-		ProbeRouting routing, PingSender sender, InflightProbes probes) {
+public record ProbeContext(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+		LocalHealth health, MemberTable table, ProbeRouting routing, PingSender sender, InflightProbes probes) {
 
 }

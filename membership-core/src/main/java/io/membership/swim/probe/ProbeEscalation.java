@@ -70,7 +70,7 @@ final class ProbeEscalation {
 	 * never notice the change.
 	 */
 	private void onAckLate(Duration timeout, Duration remaining) {
-		this.context.resolver().recheckAddress(this.target);
+		this.context.environment().recheckAddress(this.target);
 		if (!probeRefusal(remaining.plus(this.routing.timeoutExtension(timeout)))) {
 			startIndirectProbe();
 		}
@@ -144,7 +144,7 @@ final class ProbeEscalation {
 			return;
 		}
 		this.listener.onDirectProbeFailed(this.probe);
-		this.context.resolver().recheckAddress(this.target);
+		this.context.environment().recheckAddress(this.target);
 		boolean resent = !this.probe.hasSentFullPing() && !this.indirect.hasRefusal()
 				&& this.probe.sendFullPing() == SendResult.SENT;
 		this.hasRetried |= resent;
@@ -166,7 +166,7 @@ final class ProbeEscalation {
 			if (!this.indirect.wasAsked(prober)
 					&& this.context.sender().askProber(prober, request) == SendResult.SENT) {
 				this.indirect.addProber(prober, this.context.sender().promisesNack(prober),
-						this.context.scheduler().nanoTime());
+						this.context.environment().nanoTime());
 			}
 		}
 	}
@@ -189,7 +189,7 @@ final class ProbeEscalation {
 
 	private void reportNacks() {
 		if (!this.indirect.wereAskedWithin(this.context.options().get().protocolPeriod(),
-				this.context.scheduler().nanoTime())) {
+				this.context.environment().nanoTime())) {
 			return;
 		}
 		Duration wait = this.indirect.hasRefusal() ? Duration.ZERO : remainingConnectionTime();

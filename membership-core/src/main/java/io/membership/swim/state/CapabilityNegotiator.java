@@ -24,11 +24,7 @@ public final class CapabilityNegotiator {
 
 	private static final CapabilityAnnouncement NO_CAPABILITIES = new CapabilityAnnouncement(0, null, 0);
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
-
-	private final AddressResolver resolver;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -42,14 +38,12 @@ public final class CapabilityNegotiator {
 
 	private boolean rejectsLiveMembers;
 
-	public CapabilityNegotiator(Scheduler scheduler, Transport transport, AddressResolver resolver,
-			Supplier<MembershipOptions> options, MemberTable table) {
-		this.scheduler = scheduler;
-		this.transport = transport;
-		this.resolver = resolver;
+	public CapabilityNegotiator(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
+			MemberTable table) {
+		this.environment = environment;
 		this.options = options;
 		this.table = table;
-		this.bootId = scheduler.random().nextLong(1, RumorExtensionFields.MAX_BOOT_ID + 1);
+		this.bootId = environment.random().nextLong(1, RumorExtensionFields.MAX_BOOT_ID + 1);
 	}
 
 	/**
@@ -136,8 +130,8 @@ public final class CapabilityNegotiator {
 		return RumorExtensionFields
 			.ofSelf((capabilities != 0) ? capabilities : RumorExtensionFields.UNKNOWN,
 					identified ? this.bootId : RumorExtensionFields.UNKNOWN)
-			.withKeys(this.transport.keys())
-			.withAddress(identified ? this.resolver.ownAddress() : 0);
+			.withKeys(this.environment.keys())
+			.withAddress(identified ? this.environment.ownAddress() : 0);
 	}
 
 	/**
@@ -245,7 +239,7 @@ public final class CapabilityNegotiator {
 	 * configured.
 	 */
 	public boolean sendsClusterTag() {
-		return ownCapabilities() != 0 || this.transport.cluster() != 0;
+		return ownCapabilities() != 0 || this.environment.cluster() != 0;
 	}
 
 	/**
@@ -254,14 +248,14 @@ public final class CapabilityNegotiator {
 	 * return.
 	 */
 	public ProbeData ackDataFor(ProbeData ping) {
-		ProbeData ack = ping.withAnsweredAt(this.scheduler.nowMicros());
+		ProbeData ack = ping.withAnsweredAt(this.environment.nowMicros());
 		boolean hasAnnouncement = CapabilityAnnouncement.ofSource(ping) != null;
 		return (hasAnnouncement && ownCapabilities() != 0) ? addAnnouncement(ProbeData.TARGET_ANNOUNCEMENT, ack) : ack;
 	}
 
 	private ProbeData addAnnouncement(String key, ProbeData data) {
 		return data.with(key,
-				new CapabilityAnnouncement(ownCapabilities(), digest(), this.transport.cluster()).toValue());
+				new CapabilityAnnouncement(ownCapabilities(), digest(), this.environment.cluster()).toValue());
 	}
 
 	/**

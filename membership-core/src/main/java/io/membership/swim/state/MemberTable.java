@@ -68,9 +68,7 @@ public final class MemberTable {
 	 */
 	private static final int MAX_EXCESS_PAYLOAD_BYTES = 4 << 20;
 
-	private final Scheduler scheduler;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -114,16 +112,13 @@ public final class MemberTable {
 
 	private MemberUri self;
 
-	public MemberTable(Scheduler scheduler, AddressResolver resolver, ProtocolOutput output,
-			Supplier<MembershipOptions> options, PauseAwareClock clock, CompactMemberStorage storage, MemberUri self,
-			Listener listener, Suspicion.Listener suspicionListener) {
-		this.scheduler = scheduler;
-		this.output = output;
+	public MemberTable(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			CompactMemberStorage storage, MemberUri self, Listener listener, Suspicion.Listener suspicionListener) {
+		this.environment = environment;
 		this.options = options;
-		this.newSuspicion = (suspect) -> new Suspicion(scheduler, resolver, options, clock, this, suspect,
-				suspicionListener);
-		this.departed = new DepartedMembers(scheduler::nanoTime);
-		this.witnessQuorum = new CrashWitnessQuorum(resolver, this);
+		this.newSuspicion = (suspect) -> new Suspicion(environment, options, clock, this, suspect, suspicionListener);
+		this.departed = new DepartedMembers(environment::nanoTime);
+		this.witnessQuorum = new CrashWitnessQuorum(environment, this);
 		this.listener = listener;
 		this.storage = storage;
 		this.self = self;
@@ -359,7 +354,7 @@ public final class MemberTable {
 	 * Returns a random sample of the members, which is valid until the table changes.
 	 */
 	public RandomOrderIterator<Rumor> sample() {
-		return new RandomOrderIterator<>(this.scheduler.random(), this.storage.size(), this.storage::at);
+		return new RandomOrderIterator<>(this.environment.random(), this.storage.size(), this.storage::at);
 	}
 
 	/**
@@ -368,7 +363,7 @@ public final class MemberTable {
 	 * dozens of members is much faster, because neighbors are close in memory.
 	 */
 	public Iterator<Rumor> fromRandomMember() {
-		return new RotatedIterator<>(this.scheduler.random().nextInt(Math.max(size(), 1)), size(), this.storage::at);
+		return new RotatedIterator<>(this.environment.random().nextInt(Math.max(size(), 1)), size(), this.storage::at);
 	}
 
 	/** Returns the members that match a condition, in random order. */
@@ -430,10 +425,10 @@ public final class MemberTable {
 			}
 			return wasMember;
 		}
-		Rumor known = this.output.intern(rumor.mergeInto(before, this.interner));
+		Rumor known = this.environment.intern(rumor.mergeInto(before, this.interner));
 		Evidence fullEvidence = enrichEvidence(rumor, before, evidence);
 		int slot = this.storage.put(known);
-		this.storage.touch(slot, this.scheduler.nowMicros());
+		this.storage.touch(slot, this.environment.nowMicros());
 		if (before != null && rumor.incarnation() > before.incarnation()) {
 			preferAnnouncedCapabilities(slot, rumor, before);
 		}
@@ -467,7 +462,7 @@ public final class MemberTable {
 		if (addsBootId) {
 			known = known.with(rumor.supplement()).withBootId(rumor.bootId()).mergeInto(before, this.interner);
 		}
-		int slot = this.storage.put(this.output.intern(known));
+		int slot = this.storage.put(this.environment.intern(known));
 		if (addsBootId) {
 			preferAnnouncedCapabilities(slot, rumor, before);
 		}
@@ -576,7 +571,7 @@ public final class MemberTable {
 	 */
 	public void clearExtensionFields() {
 		for (int slot = 0; slot < this.storage.size(); slot++) {
-			this.storage.put(this.output.intern(this.storage.at(slot).with(RumorExtensionFields.NONE)));
+			this.storage.put(this.environment.intern(this.storage.at(slot).with(RumorExtensionFields.NONE)));
 			this.storage.setMeasurements(slot,
 					this.storage.measurements(slot).withCapabilities(RumorExtensionFields.UNKNOWN));
 		}
@@ -640,8 +635,8 @@ public final class MemberTable {
 			if (suspicion != null) {
 				suspicion.restartTimeout();
 			}
-			this.storage.touch(slot, this.scheduler.nowMicros());
-			this.output.publishMember(snapshot(slot));
+			this.storage.touch(slot, this.environment.nowMicros());
+			this.environment.publishMember(snapshot(slot));
 		}
 	}
 
@@ -664,8 +659,8 @@ public final class MemberTable {
 		this.staleCount -= flags(uri).isStale() ? 1 : 0;
 		this.flags.remove(uri);
 		this.evidenceBytes -= bytesOf(removed.evidence());
-		this.output.unpublishMember(uri);
-		this.output.notifyChange(() -> new MemberRemovedEvent(removed.toMember(), evidence));
+		this.environment.unpublishMember(uri);
+		this.environment.notifyChange(() -> new MemberRemovedEvent(removed.toMember(), evidence));
 		this.listener.onMemberChanged();
 		return true;
 	}
@@ -705,18 +700,18 @@ public final class MemberTable {
 	private void publishChange(@Nullable Rumor before, MemberSnapshot after, Evidence fullEvidence) {
 		Rumor known = after.state();
 		MemberStatus previous = (before != null) ? before.status() : null;
-		this.output.publishMember(after);
+		this.environment.publishMember(after);
 		if (previous != known.status()) {
-			this.output.observer().statusChanged(previous, known.status());
-			this.output.notifyChange(() -> new MemberStatusChangedEvent(after.toMember(), previous, fullEvidence));
+			this.environment.observer().statusChanged(previous, known.status());
+			this.environment.notifyChange(() -> new MemberStatusChangedEvent(after.toMember(), previous, fullEvidence));
 		}
 		if (before != null && hasDifferentPayload(before, known)) {
-			this.output
+			this.environment
 				.notifyChange(() -> new MemberPayloadChangedEvent(after.toMember(), before.content(), fullEvidence));
 		}
 		else if (before != null && previous == known.status()
 				&& (known.supersedes(before) || fullEvidence.restarted())) {
-			this.output.notifyChange(
+			this.environment.notifyChange(
 					() -> new MemberIncarnationChangedEvent(after.toMember(), before.incarnation(), fullEvidence));
 		}
 		this.listener.onMemberChanged();

@@ -63,9 +63,7 @@ public final class PauseAwareClock {
 	 */
 	private static final long MAX_SUSPENSION_NANOS = TimeUnit.DAYS.toNanos(1);
 
-	private final Scheduler scheduler;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -101,15 +99,14 @@ public final class PauseAwareClock {
 
 	private long loggedAtNanos;
 
-	public PauseAwareClock(Scheduler scheduler, ProtocolOutput output, Supplier<MembershipOptions> options,
-			LocalHealth health, Listener listener) {
-		this.scheduler = scheduler;
-		this.output = output;
+	public PauseAwareClock(ProtocolEnvironment environment, Supplier<MembershipOptions> options, LocalHealth health,
+			Listener listener) {
+		this.environment = environment;
 		this.options = options;
 		this.health = health;
 		this.listener = listener;
-		this.tickNanos = scheduler.nanoTime();
-		this.tickMicros = scheduler.nowMicros();
+		this.tickNanos = environment.nanoTime();
+		this.tickMicros = environment.nowMicros();
 		this.drainedAtNanos = this.tickNanos;
 		this.loggedAtNanos = this.tickNanos - LOG_INTERVAL_NANOS;
 	}
@@ -159,7 +156,7 @@ public final class PauseAwareClock {
 
 	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
 	public long nanoTime() {
-		return this.scheduler.nanoTime() + this.suspendedNanos;
+		return this.environment.nanoTime() + this.suspendedNanos;
 	}
 
 	/**
@@ -167,7 +164,7 @@ public final class PauseAwareClock {
 	 * waited because this process was paused. Returns 0 if there was no recent pause.
 	 */
 	public long maxQueueDelayNanos() {
-		return (this.scheduler.nanoTime() - this.drainedAtNanos < 0) ? this.queueDelayNanos : 0;
+		return (this.environment.nanoTime() - this.drainedAtNanos < 0) ? this.queueDelayNanos : 0;
 	}
 
 	/**
@@ -186,8 +183,8 @@ public final class PauseAwareClock {
 	 * running node calls this method at least once per protocol period.
 	 */
 	void tick() {
-		long nanos = this.scheduler.nanoTime();
-		long micros = this.scheduler.nowMicros();
+		long nanos = this.environment.nanoTime();
+		long micros = this.environment.nowMicros();
 		long idle = nanos - this.tickNanos;
 		long wallClockElapsed = TimeUnit.MICROSECONDS.toNanos(micros - this.tickMicros);
 		long suspended = (wallClockElapsed > idle + CLOCK_TOLERANCE_NANOS) ? wallClockElapsed - idle : 0;
@@ -243,7 +240,7 @@ public final class PauseAwareClock {
 	private void compensate(long nanos) {
 		if (this.options.get().uses(MembershipExtension.PAUSE_AWARENESS)) {
 			Duration pause = Duration.ofNanos(nanos);
-			this.output.observer().paused(pause);
+			this.environment.observer().paused(pause);
 			this.health.degrade();
 			this.listener.onPause(pause);
 			List.copyOf(this.scheduledTimers).forEach((timer) -> timer.extend(pause));
@@ -297,7 +294,7 @@ public final class PauseAwareClock {
 				arm(newDelay);
 				this.task = newTask;
 				this.delay = newDelay;
-				this.dueNanos = PauseAwareClock.this.scheduler.nanoTime() + newDelay.toNanos();
+				this.dueNanos = PauseAwareClock.this.environment.nanoTime() + newDelay.toNanos();
 				this.extendable = this.awaitsResponse;
 				this.executing = false;
 			}
@@ -324,7 +321,7 @@ public final class PauseAwareClock {
 		}
 
 		private void arm(Duration wait) {
-			replace(PauseAwareClock.this.scheduler.schedule(wait, this::fire));
+			replace(PauseAwareClock.this.environment.schedule(wait, this::fire));
 		}
 
 		/**

@@ -3,8 +3,9 @@ package io.membership.swim.state;
 /**
  * The protocol's access to the outside world: time, the network, name resolution and the
  * application. A real node, the simulator and the unit tests each implement this
- * interface. Each protocol class receives only the superinterfaces that it uses. All
- * calls and all scheduled tasks run on one thread.
+ * interface. A protocol class that uses only one superinterface receives that type. A
+ * class that uses several receives this one. All calls and all scheduled tasks run on one
+ * thread.
  */
 public interface ProtocolEnvironment extends Scheduler, Transport, AddressResolver, ProtocolOutput {
 

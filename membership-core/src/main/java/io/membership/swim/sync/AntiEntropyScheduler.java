@@ -21,9 +21,7 @@ import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
-import io.membership.swim.state.ProtocolOutput;
-import io.membership.swim.state.Scheduler;
-import io.membership.swim.state.Transport;
+import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +53,7 @@ public final class AntiEntropyScheduler {
 	/** The silence after which a response of several packets counts as complete. */
 	private static final Duration END_OF_RESPONSE = Duration.ofMillis(30);
 
-	private final Scheduler scheduler;
-
-	private final Transport transport;
-
-	private final ProtocolOutput output;
+	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
 
@@ -117,13 +111,11 @@ public final class AntiEntropyScheduler {
 	 * Creates the anti-entropy scheduler of one node.
 	 * @param applyRumor applies a member state received from a peer
 	 */
-	public AntiEntropyScheduler(Scheduler scheduler, Transport transport, ProtocolOutput output,
-			Supplier<MembershipOptions> options, PauseAwareClock clock, LocalHealth health, MemberTable table,
-			CapabilityNegotiator capabilities, RumorDisseminator disseminator, PushPullExchange pushPull,
-			MemberListDivergenceTracker divergence, BiConsumer<Rumor, Evidence> applyRumor) {
-		this.scheduler = scheduler;
-		this.transport = transport;
-		this.output = output;
+	public AntiEntropyScheduler(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
+			PauseAwareClock clock, LocalHealth health, MemberTable table, CapabilityNegotiator capabilities,
+			RumorDisseminator disseminator, PushPullExchange pushPull, MemberListDivergenceTracker divergence,
+			BiConsumer<Rumor, Evidence> applyRumor) {
+		this.environment = environment;
 		this.options = options;
 		this.health = health;
 		this.table = table;
@@ -153,7 +145,7 @@ public final class AntiEntropyScheduler {
 	}
 
 	private Backoff newBackoff() {
-		Backoff backoff = new Backoff(this.scheduler::nanoTime, this::period,
+		Backoff backoff = new Backoff(this.environment::nanoTime, this::period,
 				() -> this.options.get().antiEntropyPeriod());
 		backoff.next();
 		return backoff;
@@ -268,7 +260,7 @@ public final class AntiEntropyScheduler {
 	 */
 	public boolean hasReceivedMemberList() {
 		boolean isReceiving = this.rangeExchange != null
-				&& this.scheduler.nanoTime() - this.rangeExchange.lastActivityNanos < END_OF_RESPONSE.toNanos();
+				&& this.environment.nanoTime() - this.rangeExchange.lastActivityNanos < END_OF_RESPONSE.toNanos();
 		boolean canCompare = this.table.all()
 			.anyMatch((other) -> other.isAlive() && !this.table.isSelf(other.uri())
 					&& this.capabilities.isSupportedBy(other.uri(), Capability.VIEW_DIGEST));
@@ -296,7 +288,7 @@ public final class AntiEntropyScheduler {
 		if (!recordDigest(peer, digest)) {
 			return;
 		}
-		long now = this.scheduler.nanoTime();
+		long now = this.environment.nanoTime();
 		updateProgress(now);
 		if (matchesLocalDigest(digest)) {
 			this.neverCompared = false;
@@ -363,7 +355,7 @@ public final class AntiEntropyScheduler {
 	public void receive(Message.SyncDigests request) {
 		MemberUri sender = request.sender();
 		if (sender == null || this.table.get(sender) == null) {
-			this.output.observer().dropped(DropReason.INCOMPLETE);
+			this.environment.observer().dropped(DropReason.INCOMPLETE);
 		}
 		else if (!this.table.isSelf(sender)) {
 			this.pushPull.respondWithinLimits(sender, request, () -> this.pushPull.respond(sender, request));
@@ -378,7 +370,8 @@ public final class AntiEntropyScheduler {
 			// an empty payload. This node then refutes the entry, and the refutation
 			// sends the real payload to the peer.
 			boolean lacksOwnPayload = entry.payload() == null && this.table.isSelf(entry.uri());
-			apply(range.sender(), lacksOwnPayload ? entry.withPayload(this.transport.format().emptyPayload()) : entry);
+			apply(range.sender(),
+					lacksOwnPayload ? entry.withPayload(this.environment.format().emptyPayload()) : entry);
 		}
 		RangeExchange exchange = this.rangeExchange;
 		if (exchange != null && exchange.peer.equals(range.sender())) {
@@ -389,7 +382,7 @@ public final class AntiEntropyScheduler {
 			if (useful) {
 				this.divergence.clearMismatch(exchange.peer);
 			}
-			this.rangeExchange = new RangeExchange(exchange.peer, exchange.localList, this.scheduler.nanoTime(), true,
+			this.rangeExchange = new RangeExchange(exchange.peer, exchange.localList, this.environment.nanoTime(), true,
 					exchange.useful || useful);
 			this.neverCompared = false;
 		}

@@ -144,7 +144,7 @@ class LocalHealthTests {
 	@Test
 	void multiplierIsBounded() {
 		VirtualEnvironment environment = VirtualEnvironment.isolated();
-		LocalHealth health = new LocalHealth(environment, environment, () -> WITH_LOCAL_HEALTH);
+		LocalHealth health = new LocalHealth(environment, () -> WITH_LOCAL_HEALTH);
 		for (int i = 0; i < 20; i++) {
 			health.degrade();
 		}
