@@ -2,17 +2,23 @@ package io.membership.support;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs one kind of problem at most once, or a few times, in an interval, with the number
  * of suppressed repetitions. Arguments are shortened and lose their control characters,
- * because clients and other members choose them. Thread-safe.
+ * because clients and other members choose them. {@link #once} and {@link #oncePerKey}
+ * are for problems that are not worth repeating. Thread-safe.
  */
 public final class LogThrottle {
 
@@ -58,6 +64,29 @@ public final class LogThrottle {
 		this.intervalEndNanos = nanoTime.getAsLong();
 	}
 
+	/** Creates a throttle that logs only its first line. */
+	public static Once once(Logger logger) {
+		return new Once(logger);
+	}
+
+	/**
+	 * Creates a throttle that logs only the first line for each key. It keeps every key,
+	 * so the keys must come from the application.
+	 */
+	public static <K> OncePerKey<K> oncePerKey(Logger logger) {
+		return new OncePerKey<>(logger, ConcurrentHashMap.newKeySet());
+	}
+
+	/**
+	 * Like {@link #oncePerKey(Logger)}, for keys that clients or other members choose.
+	 * Above the limit, the throttle forgets the key that has not occurred for the longest
+	 * time, and can log that key again.
+	 */
+	public static <K> OncePerKey<K> oncePerKey(Logger logger, int maxKeys) {
+		Set<K> keys = Collections.newSetFromMap(new BoundedMap<>(maxKeys));
+		return new OncePerKey<>(logger, Collections.synchronizedSet(keys));
+	}
+
 	/** Returns whether the next line would be logged. */
 	public synchronized boolean isDue() {
 		return this.lines < this.maxLines || this.nanoTime.getAsLong() - this.intervalEndNanos >= 0;
@@ -88,14 +117,18 @@ public final class LogThrottle {
 			repetitions = this.suppressed;
 			this.suppressed = 0;
 		}
+		write(event, (repetitions > 0) ? format + " (" + repetitions + " similar messages were suppressed)" : format,
+				arguments);
+	}
+
+	private static void write(LoggingEventBuilder event, String format, @Nullable Object[] arguments) {
 		int count = arguments.length;
 		LoggingEventBuilder line = event;
 		if (count > 0 && arguments[count - 1] instanceof Throwable cause) {
 			line = event.setCause(cause);
 			count--;
 		}
-		line.log((repetitions > 0) ? format + " (" + repetitions + " similar messages were suppressed)" : format,
-				Arrays.stream(arguments, 0, count).map(LogThrottle::printable).toArray());
+		line.log(format, Arrays.stream(arguments, 0, count).map(LogThrottle::printable).toArray());
 	}
 
 	private static String printable(@Nullable Object argument) {
@@ -103,6 +136,57 @@ public final class LogThrottle {
 		String shortened = (text.length() > MAX_ARGUMENT_LENGTH) ? text.substring(0, MAX_ARGUMENT_LENGTH) + "..."
 				: text;
 		return CONTROL_CHARACTER.matcher(shortened).replaceAll("?");
+	}
+
+	/** Logs the first line, and drops all later ones. */
+	public static final class Once {
+
+		private final Logger logger;
+
+		private final AtomicBoolean hasLogged = new AtomicBoolean();
+
+		private Once(Logger logger) {
+			this.logger = logger;
+		}
+
+		public void warn(String format, @Nullable Object... arguments) {
+			log(Level.WARN, format, arguments);
+		}
+
+		public void log(Level level, String format, @Nullable Object... arguments) {
+			if (!this.hasLogged.getAndSet(true)) {
+				write(this.logger.atLevel(level), format, arguments);
+			}
+		}
+
+	}
+
+	/**
+	 * Logs the first line for each key, and drops all later ones.
+	 *
+	 * @param <K> the key type
+	 */
+	public static final class OncePerKey<K> {
+
+		private final Logger logger;
+
+		private final Set<K> keys;
+
+		private OncePerKey(Logger logger, Set<K> keys) {
+			this.logger = logger;
+			this.keys = keys;
+		}
+
+		public void warn(K key, String format, @Nullable Object... arguments) {
+			log(key, Level.WARN, format, arguments);
+		}
+
+		public void log(K key, Level level, String format, @Nullable Object... arguments) {
+			if (this.keys.add(key)) {
+				write(this.logger.atLevel(level), format, arguments);
+			}
+		}
+
 	}
 
 }

@@ -1,11 +1,13 @@
 package io.membership.support;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.event.Level;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,6 +47,46 @@ class LogThrottleTests {
 			assertThat(line.getFormattedMessage()).isEqualTo("Failed: topic");
 			assertThat(line.getThrowableProxy().getMessage()).isEqualTo("reason");
 		});
+	}
+
+	@Test
+	void onceLogsOnlyTheFirstLineWhateverItsLevel() {
+		LogThrottle.Once once = LogThrottle.once(this.log.logger());
+
+		once.log(Level.ERROR, "First {}", 1);
+		once.warn("Second {}", 2);
+
+		assertThat(this.log.events()).map(Object::toString).containsExactly("[ERROR] First 1");
+	}
+
+	@Test
+	void oncePerKeyLogsTheFirstLineOfEachKey() {
+		LogThrottle.OncePerKey<String> once = LogThrottle.oncePerKey(this.log.logger());
+
+		once.warn("a", "First {}", 1);
+		once.log("b", Level.ERROR, "Second {}", 2);
+		once.warn("a", "Third {}", 3);
+
+		assertThat(this.log.events()).map(Object::toString).containsExactly("[WARN] First 1", "[ERROR] Second 2");
+	}
+
+	@Test
+	void keyThatHasNotOccurredForTheLongestTimeIsForgottenAboveTheLimit() {
+		LogThrottle.OncePerKey<String> once = LogThrottle.oncePerKey(this.log.logger(), 2);
+
+		for (String key : List.of("a", "b", "a", "c", "a", "b")) {
+			once.warn(key, "{}", key);
+		}
+
+		assertThat(this.log.messages()).containsExactly("a", "b", "c", "b");
+	}
+
+	@Test
+	void argumentOfASingleWarningCannotForgeALine() {
+		LogThrottle.once(this.log.logger()).warn("{}", "a\nb");
+		LogThrottle.oncePerKey(this.log.logger()).warn("key", "{}", "c\nd");
+
+		assertThat(this.log.events()).map(Object::toString).containsExactly("[WARN] a?b", "[WARN] c?d");
 	}
 
 }

@@ -17,11 +17,13 @@ import io.membership.net.LifelinePort;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.Message;
 import io.membership.support.Backoff;
+import io.membership.support.LogThrottle;
 import io.membership.swim.Cancellable;
 import io.membership.swim.LifelineListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Sets up and maintains lifelines. A lifeline is an idle TCP connection between two
@@ -77,7 +79,7 @@ public final class LifelineHandshake {
 
 	private final Map<MemberUri, Peer> peers = new LinkedHashMap<>(0);
 
-	private boolean failureLogged;
+	private final LogThrottle.Once failureLog = LogThrottle.once(logger);
 
 	/**
 	 * Whether lifelines may be outdated, because a member may have restarted or this node
@@ -164,12 +166,10 @@ public final class LifelineHandshake {
 			return connection.get();
 		}
 		catch (UnsupportedOperationException ex) {
-			if (!this.failureLogged) {
-				this.failureLogged = true;
-				logger.warn("Fast crash detection over TCP is not supported on this platform, so detecting a crash "
+			this.failureLog
+				.warn("Fast crash detection over TCP is not supported on this platform, so detecting a crash "
 						+ "may take longer. Implement LifelinePort.invite and LifelinePort.connect in {}, or set "
 						+ "membership.lifelines.enabled=false (logged once)", this.port.getClass().getName());
-			}
 			return () -> {
 			};
 		}
@@ -318,12 +318,13 @@ public final class LifelineHandshake {
 		}
 
 		private void recordFailure() {
-			if (++this.failures == FAILURES_BEFORE_LOG && !LifelineHandshake.this.failureLogged) {
-				LifelineHandshake.this.failureLogged = true;
-				logger.info("Cannot open a TCP connection for fast crash detection between {} and {}. Detecting a "
-						+ "crash will take longer. Allow TCP connections between members on ephemeral ports, and "
-						+ "check that the process has not run out of file descriptors. To disable fast crash "
-						+ "detection, set membership.lifelines.enabled=false (logged once)", self(), this.member);
+			if (++this.failures == FAILURES_BEFORE_LOG) {
+				LifelineHandshake.this.failureLog.log(Level.INFO,
+						"Cannot open a TCP connection for fast crash detection between {} and {}. Detecting a "
+								+ "crash will take longer. Allow TCP connections between members on ephemeral ports, and "
+								+ "check that the process has not run out of file descriptors. To disable fast crash "
+								+ "detection, set membership.lifelines.enabled=false (logged once)",
+						self(), this.member);
 			}
 		}
 

@@ -16,6 +16,7 @@ import io.membership.packet.Payload;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import io.membership.support.Backoff;
+import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
@@ -23,6 +24,7 @@ import io.membership.swim.state.ProtocolEnvironment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Announces the state of the local member, and refutes incorrect rumors about that member
@@ -72,7 +74,7 @@ public final class LocalMemberAnnouncer {
 
 	private final Backoff correctionBackoff;
 
-	private boolean irrefutableLogged;
+	private final LogThrottle.Once irrefutableError = LogThrottle.once(logger);
 
 	/** The payload that was set after the leave, which only the next start announces. */
 	private @Nullable Payload unannouncedPayload;
@@ -224,13 +226,11 @@ public final class LocalMemberAnnouncer {
 	 * packet may repeat it.
 	 */
 	private void logIrrefutable(Rumor rumor, Evidence evidence) {
-		if (!this.irrefutableLogged) {
-			this.irrefutableLogged = true;
-			logger.error("Member {} reports this node as {}, and this node cannot correct that status. The report "
+		this.irrefutableError
+			.log(Level.ERROR, "Member {} reports this node as {}, and this node cannot correct that status. The report "
 					+ "is probably forged or corrupt, because the version counter (incarnation) in the report is at "
 					+ "the maximum. Restart this node with a different host or port, and set "
 					+ "membership.encryption.key to authenticate packets", evidence.reporter(), rumor.status());
-		}
 	}
 
 	/**

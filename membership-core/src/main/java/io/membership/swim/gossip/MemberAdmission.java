@@ -22,6 +22,7 @@ import io.membership.ProbeResult;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
 import io.membership.support.Backoff;
+import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
 import io.membership.swim.state.MemberTable;
@@ -129,7 +130,7 @@ public final class MemberAdmission {
 
 	private boolean isFull;
 
-	private boolean payloadLogged;
+	private final LogThrottle.Once oversizedPayloadWarning = LogThrottle.once(logger);
 
 	/**
 	 * Creates the admission control of one node.
@@ -197,13 +198,11 @@ public final class MemberAdmission {
 			return rumor;
 		}
 		this.environment.observer().dropped(DropReason.OVERSIZED);
-		if (!this.payloadLogged) {
-			this.payloadLogged = true;
-			logger.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum "
+		this.oversizedPayloadWarning
+			.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum "
 					+ "packet size: member={} bytes={} maxPacketSize={}. This node's copy of that metadata may "
 					+ "be missing or outdated. Set membership.max-packet-size to the same value on all members "
 					+ "(logged once)", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
-		}
 		return rumor.withoutPayload();
 	}
 

@@ -13,6 +13,7 @@ import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import io.membership.packet.WireFormat;
+import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Transport;
@@ -43,7 +44,7 @@ public final class TarantoolPayloadLimit {
 
 	private final CapabilityNegotiator capabilities;
 
-	private boolean hasWarned;
+	private final LogThrottle.Once warning = LogThrottle.once(logger);
 
 	public TarantoolPayloadLimit(Transport transport, Supplier<MembershipOptions> options, MemberTable table,
 			CapabilityNegotiator capabilities) {
@@ -122,13 +123,10 @@ public final class TarantoolPayloadLimit {
 	}
 
 	private void warnOnce(MemberUri node, int excess) {
-		if (!this.hasWarned) {
-			this.hasWarned = true;
-			logger
-				.warn("Tarantool nodes such as {} do not receive this member's metadata, because it does not fit into "
-						+ "their packets beside their own. Java members with extensions still receive it. Shorten "
-						+ "membership.payload by {} bytes if the Tarantool nodes need it", node, excess);
-		}
+		this.warning
+			.warn("Tarantool nodes such as {} do not receive this member's metadata, because it does not fit into "
+					+ "their packets beside their own. Java members with extensions still receive it. Shorten "
+					+ "membership.payload by {} bytes if the Tarantool nodes need it", node, excess);
 	}
 
 }

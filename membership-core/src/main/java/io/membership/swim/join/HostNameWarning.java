@@ -4,6 +4,7 @@ import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
+import io.membership.support.LogThrottle;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Transport;
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ public final class HostNameWarning {
 
 	private final MemberTable table;
 
-	private boolean hasWarned;
+	private final LogThrottle.Once warning = LogThrottle.once(logger);
 
 	public HostNameWarning(Transport transport, Supplier<MembershipOptions> options, MemberTable table) {
 		this.transport = transport;
@@ -57,11 +58,11 @@ public final class HostNameWarning {
 	private void warnOnce() {
 		MemberUri self = this.table.selfUri();
 		boolean needsDns = self.ipv4Address() == null && !self.host().contains(":") && !self.host().equals("localhost");
-		if (needsDns && !this.hasWarned) {
-			this.hasWarned = true;
-			logger.warn("This member advertises the host name {}, and the cluster appears to have Tarantool nodes. "
-					+ "They resolve the name in their receive loop, so a slow DNS server can make them declare each "
-					+ "other dead. Set membership.advertise.host to an IP address", self.host());
+		if (needsDns) {
+			this.warning
+				.warn("This member advertises the host name {}, and the cluster appears to have Tarantool nodes. "
+						+ "They resolve the name in their receive loop, so a slow DNS server can make them declare each "
+						+ "other dead. Set membership.advertise.host to an IP address", self.host());
 		}
 	}
 

@@ -3,15 +3,16 @@ package io.membership.spring.boot.autoconfigure.cache;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.cache.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.CurrentTransaction;
 import io.membership.support.BoundedMap;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -58,9 +59,9 @@ final class CacheEvictionCoordinator
 
 	private final UncachedLoads uncachedLoads = new UncachedLoads();
 
-	private final Set<String> incompleteWarmUps = ConcurrentHashMap.newKeySet();
+	private final LogThrottle.OncePerKey<String> incompleteWarmUpLog = LogThrottle.oncePerKey(logger);
 
-	private final Set<String> cachesWithUnsupportedKeys = ConcurrentHashMap.newKeySet();
+	private final LogThrottle.OncePerKey<String> unsupportedKeyWarning = LogThrottle.oncePerKey(logger);
 
 	private final NonBlockingCacheEvictor evictor;
 
@@ -155,9 +156,11 @@ final class CacheEvictionCoordinator
 	}
 
 	void onValueRejected(String cache) {
-		if (isWarmingUp() && this.incompleteWarmUps.add(cache)) {
-			logger.info("The warm-up of a cache omits values that may be older than an eviction: cache={}. They are "
-					+ "loaded at their next use.", cache);
+		if (isWarmingUp()) {
+			this.incompleteWarmUpLog.log(cache, Level.INFO,
+					"The warm-up of a cache omits values that may be older than an eviction: cache={}. They are "
+							+ "loaded at their next use.",
+					cache);
 		}
 	}
 
@@ -299,10 +302,10 @@ final class CacheEvictionCoordinator
 	Runnable prepareBroadcast(EvictionTarget entries) {
 		Object key = entries.key();
 		Object encoded = (key != null) ? CacheKeyCodec.encode(key) : null;
-		if (key != null && CacheKeyCodec.UNSUPPORTED.equals(encoded)
-				&& this.cachesWithUnsupportedKeys.add(entries.cache())) {
-			logger.warn("An evicted key cannot be sent, so other instances clear the whole cache: cache={} keyType={}. "
-					+ "Use strings, numbers, enums, the JDK's value types, or records and lists of them, with at most 65,000 characters.",
+		if (key != null && CacheKeyCodec.UNSUPPORTED.equals(encoded)) {
+			this.unsupportedKeyWarning.warn(entries.cache(),
+					"An evicted key cannot be sent, so other instances clear the whole cache: cache={} keyType={}. "
+							+ "Use strings, numbers, enums, the JDK's value types, or records and lists of them, with at most 65,000 characters.",
 					entries.cache(), key.getClass().getName());
 		}
 		return () -> this.publisher.add(entries.cache(), encoded);

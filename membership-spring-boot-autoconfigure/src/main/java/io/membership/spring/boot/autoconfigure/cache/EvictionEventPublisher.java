@@ -15,10 +15,10 @@ import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
-import io.membership.support.BoundedMap;
 import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Publishes the {@link EvictionLog} as events, for the members that no connection
@@ -74,7 +74,7 @@ final class EvictionEventPublisher {
 
 	private final LogThrottle delayWarning = new LogThrottle(logger);
 
-	private final Map<String, Boolean> reportedOverflows = new BoundedMap<>(1024);
+	private final LogThrottle.OncePerKey<String> wholeCacheLog = LogThrottle.oncePerKey(logger, 1024);
 
 	private volatile long published;
 
@@ -228,8 +228,8 @@ final class EvictionEventPublisher {
 			return false;
 		}
 		for (String cache : overflowed) {
-			if (event.containsKey(cache) && this.reportedOverflows.put(cache, true) == null) {
-				logger.info(
+			if (event.containsKey(cache)) {
+				this.wholeCacheLog.log(cache, Level.INFO,
 						"Too many keys were evicted at once for an event, so the instances that no connection reaches clear the whole cache: cache={}",
 						cache);
 			}

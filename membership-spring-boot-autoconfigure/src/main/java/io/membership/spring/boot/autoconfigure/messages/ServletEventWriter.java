@@ -2,10 +2,10 @@ package io.membership.spring.boot.autoconfigure.messages;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import io.membership.spring.boot.autoconfigure.internal.ServletWriteLoop;
+import io.membership.support.LogThrottle;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class ServletEventWriter {
 
 	private static final Logger logger = LoggerFactory.getLogger(ServletEventWriter.class);
 
-	private static final AtomicBoolean hasWarned = new AtomicBoolean();
+	private static final LogThrottle.Once blockingWarning = LogThrottle.once(logger);
 
 	private final ServletOutputStream output;
 
@@ -61,11 +61,9 @@ final class ServletEventWriter {
 			return new ServletEventWriter(output, false);
 		}
 		catch (UnsupportedOperationException ex) {
-			if (!hasWarned.getAndSet(true)) {
-				logger.warn("Server-sent events use blocking writes, because {} does not support a WriteListener. "
-						+ "Clients that stop reading can then delay other streams. Outside of tests, exclude the "
-						+ "streams from the filter that wraps the response", output.getClass().getName());
-			}
+			blockingWarning.warn("Server-sent events use blocking writes, because {} does not support a WriteListener. "
+					+ "Clients that stop reading can then delay other streams. Outside of tests, exclude the "
+					+ "streams from the filter that wraps the response", output.getClass().getName());
 			return new ServletEventWriter(output, true);
 		}
 	}

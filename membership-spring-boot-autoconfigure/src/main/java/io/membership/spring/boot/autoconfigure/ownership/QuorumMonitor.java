@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import io.membership.Ownership;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ final class QuorumMonitor {
 	/** Whether an unmet quorum was logged since an owner was last known. */
 	private boolean hasWarnedAboutUnmetQuorum;
 
-	private boolean hasWarnedAboutMajority;
+	private final LogThrottle.Once majorityWarning = LogThrottle.once(logger);
 
 	/**
 	 * Creates a monitor.
@@ -119,14 +120,11 @@ final class QuorumMonitor {
 	}
 
 	private void warnAboutMajority(int candidates, int quorum) {
-		if (!this.hasWarnedAboutMajority) {
-			this.hasWarnedAboutMajority = true;
-			logger.warn(
-					"The quorum of an @OwnerOnly job or leader role is not a majority, so both sides of a network "
-							+ "partition can have an owner: name={} candidates={} minimumMembers={}. Set "
-							+ "membership.ownership.minimum-members to a majority of your peak number of instances.",
-					this.name, candidates, quorum);
-		}
+		this.majorityWarning.warn(
+				"The quorum of an @OwnerOnly job or leader role is not a majority, so both sides of a network "
+						+ "partition can have an owner: name={} candidates={} minimumMembers={}. Set "
+						+ "membership.ownership.minimum-members to a majority of your peak number of instances.",
+				this.name, candidates, quorum);
 	}
 
 }

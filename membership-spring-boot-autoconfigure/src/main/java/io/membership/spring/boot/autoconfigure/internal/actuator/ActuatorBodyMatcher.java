@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.internal.actuator;
 
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +21,17 @@ final class ActuatorBodyMatcher {
 
 	private static final Logger logger = LoggerFactory.getLogger(ActuatorBodyMatcher.class);
 
-	private final AtomicBoolean hasWarned = new AtomicBoolean();
+	private final LogThrottle.Once unmaskedWarning = LogThrottle.once(logger);
 
 	boolean matches(MethodParameter parameter) {
 		if (!isInActuatorPackage(parameter)) {
 			return hasActuatorSignature(parameter);
 		}
-		if (parameter.getParameterType() != Map.class && !this.hasWarned.getAndSet(true)) {
-			logger.warn("Encryption keys in actuator requests cannot be masked with this Spring Boot version. "
-					+ "Keep 'logging.level.web' at INFO or higher while you install a key, "
-					+ "or upgrade the membership library.");
+		if (parameter.getParameterType() != Map.class) {
+			this.unmaskedWarning
+				.warn("Encryption keys in actuator requests cannot be masked with this Spring Boot version. "
+						+ "Keep 'logging.level.web' at INFO or higher while you install a key, "
+						+ "or upgrade the membership library.");
 		}
 		return true;
 	}

@@ -1,8 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
 
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.context.CurrentLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
@@ -22,6 +20,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseC
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.exclusive.Lease;
 import io.membership.spring.boot.exclusive.LeaseLostException;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ public final class JobRunner {
 
 	private final RunTimeLimiter timeLimiter = new RunTimeLimiter();
 
-	private final Set<String> explainedLocks = ConcurrentHashMap.newKeySet();
+	private final LogThrottle.OncePerKey<String> keptLockWarning = LogThrottle.oncePerKey(logger);
 
 	private final DatabaseClock clock;
 
@@ -128,12 +127,11 @@ public final class JobRunner {
 					+ "@Exclusive methods.", lock.name(), outer.work());
 		}
 		else if (call != null && call.job().definition().schedule() == null && !lock.isPerRun() && holder != null
-				&& holder.id() != this.coordinator.session().id() && !snapshot.isBusy(lock.name())
-				&& this.explainedLocks.add(lock.name())) {
-			logger
-				.warn("An exclusive call was skipped, because another instance keeps the lock between its runs: lock={} lockHeldBy={}. "
-						+ "That is correct if all instances make the same calls. Otherwise set @Exclusive(keepLock = false), or call ExclusiveWork.runAndRelease. Further such calls are not logged.",
-						lock.name(), holder.uri());
+				&& holder.id() != this.coordinator.session().id() && !snapshot.isBusy(lock.name())) {
+			this.keptLockWarning.warn(lock.name(),
+					"An exclusive call was skipped, because another instance keeps the lock between its runs: lock={} lockHeldBy={}. "
+							+ "That is correct if all instances make the same calls. Otherwise set @Exclusive(keepLock = false), or call ExclusiveWork.runAndRelease. Further such calls are not logged.",
+					lock.name(), holder.uri());
 		}
 	}
 

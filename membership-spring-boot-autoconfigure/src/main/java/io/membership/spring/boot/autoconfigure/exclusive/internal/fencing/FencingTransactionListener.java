@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SqlDialect;
 import io.membership.spring.boot.exclusive.LeaseLostException;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +61,7 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 	 */
 	private final Set<String> foreignUrls = ConcurrentHashMap.newKeySet();
 
-	private final AtomicBoolean hasWarned = new AtomicBoolean();
+	private final LogThrottle.Once unfencedWarning = LogThrottle.once(logger);
 
 	private final Map<TransactionExecution, PendingCommit> commits = new ConcurrentHashMap<>();
 
@@ -187,14 +187,12 @@ public final class FencingTransactionListener implements TransactionExecutionLis
 		if (url != null) {
 			this.foreignUrls.add(url);
 		}
-		if (!this.hasWarned.getAndSet(true)) {
-			logger.warn(
-					"The transaction manager '{}' does not use a JDBC transaction in the database that stores"
-							+ " the lock '{}'. As a result, an exclusive job could commit just after losing its lock. "
-							+ "If the job's data and the lock tables are in different schemas of the same database, set"
-							+ " membership.exclusive.table-prefix=<schema of the lock tables>.MEMBERSHIP_.",
-					this.name, run.work());
-		}
+		this.unfencedWarning.warn(
+				"The transaction manager '{}' does not use a JDBC transaction in the database that stores"
+						+ " the lock '{}'. As a result, an exclusive job could commit just after losing its lock. "
+						+ "If the job's data and the lock tables are in different schemas of the same database, set"
+						+ " membership.exclusive.table-prefix=<schema of the lock tables>.MEMBERSHIP_.",
+				this.name, run.work());
 		return true;
 	}
 

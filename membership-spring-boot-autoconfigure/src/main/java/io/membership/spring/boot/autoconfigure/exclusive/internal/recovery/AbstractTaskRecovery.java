@@ -4,9 +4,9 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
+import io.membership.support.LogThrottle;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 
 	private final Class<?> repository;
 
-	private final AtomicBoolean warned = new AtomicBoolean();
+	private final LogThrottle.Once startupWarning = LogThrottle.once(logger);
 
 	private volatile @Nullable TaskOwnershipTable ownershipTable;
 
@@ -74,9 +74,10 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 		if (table != null) {
 			return intercept(call, table);
 		}
-		if (call.getMethod().getName().startsWith("create") && !this.warned.getAndSet(true)) {
-			logger.warn("A {} began during application startup. It will not be recovered if this instance crashes "
-					+ "or stops. Start this work after startup, not during bean creation.", this.kind);
+		if (call.getMethod().getName().startsWith("create")) {
+			this.startupWarning
+				.warn("A {} began during application startup. It will not be recovered if this instance crashes "
+						+ "or stops. Start this work after startup, not during bean creation.", this.kind);
 		}
 		return call.proceed();
 	}

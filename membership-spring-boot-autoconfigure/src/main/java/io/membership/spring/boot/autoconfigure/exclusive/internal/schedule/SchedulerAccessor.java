@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -13,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import io.membership.support.LogThrottle;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +50,7 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 
 	private final Map<String, ScheduledCaller> callers = new ConcurrentHashMap<>();
 
-	private final Set<String> warnedMethods = ConcurrentHashMap.newKeySet();
+	private final LogThrottle.OncePerKey<String> severalSchedulesWarning = LogThrottle.oncePerKey(logger);
 
 	private final SingletonSupplier<SchedulingSupport> support;
 
@@ -171,10 +171,11 @@ public final class SchedulerAccessor implements SchedulingConfigurer {
 	}
 
 	private @Nullable ScheduledCaller create(String name, List<Task> tasks) {
-		if (tasks.size() > 1 && this.warnedMethods.add(name)) {
-			logger.warn("The method {} has {} schedules and calls @Exclusive methods. Missed or interrupted runs of "
-					+ "those @Exclusive methods will not be repeated, because a run cannot be matched to one "
-					+ "schedule. With keepLock = false, every instance may run them. Declare a separate method for each schedule and for each bean.",
+		if (tasks.size() > 1) {
+			this.severalSchedulesWarning.warn(name,
+					"The method {} has {} schedules and calls @Exclusive methods. Missed or interrupted runs of "
+							+ "those @Exclusive methods will not be repeated, because a run cannot be matched to one "
+							+ "schedule. With keepLock = false, every instance may run them. Declare a separate method for each schedule and for each bean.",
 					name, tasks.size());
 		}
 		if (tasks.size() == 1 && tasks.get(0) instanceof CronTask cron) {
