@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.membership.Evidence;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Rumor;
@@ -167,10 +168,24 @@ public final class IsolationDetector {
 					+ " Check the names in membership.seeds and any SeedProvider. Still retrying.");
 			return;
 		}
+		if (expectedResponders().stream().allMatch(this::hasCrashed)) {
+			logger.info("This node is alone, because all other members have crashed: {}", expectedResponders());
+			return;
+		}
 		boolean neverJoined = this.table.size() == 1;
 		logger.atWarn()
 			.addKeyValue("membership.unanswered", secondsSinceResponse(now))
 			.log(neverJoined ? NO_SEED_WARNING : NO_MEMBER_WARNING, secondsSinceResponse(now), expectedResponders());
+	}
+
+	/**
+	 * Returns whether a member is dead, and its host has reported its port as closed.
+	 * This node is then not cut off, and the death has had its own warning.
+	 */
+	private boolean hasCrashed(MemberUri uri) {
+		Evidence evidence = this.table.flags(uri).evidence();
+		return this.table.hasStatus(uri, MemberStatus.DEAD) && evidence != null
+				&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty());
 	}
 
 	private long secondsSinceResponse(long now) {

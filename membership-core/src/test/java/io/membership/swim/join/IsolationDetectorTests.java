@@ -142,6 +142,16 @@ class IsolationDetectorTests {
 		assertThat(isUnanswered(this.nodes.get(0))).isTrue();
 	}
 
+	@Test
+	void crashOfTheOnlyOtherMemberLogsNoSecondWarning() {
+		begin(2, MembershipOptions.DEFAULTS);
+		this.nodes.get(1).crash();
+		this.cluster.refuse(this.nodes.get(1));
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(this.log.messages()).singleElement().asString().startsWith("This node is alone, because");
+		assertThat(isUnanswered(this.nodes.get(0))).isTrue();
+	}
+
 	private void begin(int size, MembershipOptions options) {
 		this.nodes.addAll(this.cluster.star(size, options));
 		this.cluster.until("all know each other", Duration.ofMinutes(2),
