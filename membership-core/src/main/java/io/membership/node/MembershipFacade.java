@@ -504,6 +504,12 @@ public final class MembershipFacade implements Membership {
 				: new MembershipState(false, null, null, null, 0, backlog, 0, false, this.errors.count());
 	}
 
+	/** Returns whether members reach only another process at this node's URI. */
+	public boolean isUriTaken() {
+		RunningNode running = this.node;
+		return running != null && running.isUriTaken();
+	}
+
 	/** Returns whether members may reach another process at this node's URI. */
 	public boolean isUriContested() {
 		RunningNode running = this.node;

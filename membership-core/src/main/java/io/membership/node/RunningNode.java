@@ -156,7 +156,7 @@ final class RunningNode {
 		this.addressManager = addressManager;
 		RandomGenerator random = platform.createRandom();
 		RandomGenerator secureRandom = SeededPlatform.createSecureRandom(platform);
-		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, false, 0);
+		this.state = new ProtocolState(platform.nanoTime(), 0, 0, 0, false, false, false, false, 0);
 		this.memberList = memberList;
 		this.changeLogger = new MemberChangeLogger(platform::nanoTime);
 		this.listeners = listeners;
@@ -421,6 +421,10 @@ final class RunningNode {
 				Duration.ofNanos(latestState.periodNanos()), latestState.pendingRumors(), eventBacklog,
 				latestState.tombstones(), latestState.duplicateUri(), this.errors.count(), latestState.unanswered()
 						? Duration.ofNanos(this.platform.nanoTime() - latestState.answeredNanos()) : null);
+	}
+
+	boolean isUriTaken() {
+		return this.state.uriTaken();
 	}
 
 	boolean isUriContested() {

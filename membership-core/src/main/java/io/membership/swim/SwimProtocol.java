@@ -531,7 +531,8 @@ public final class SwimProtocol {
 		return new ProtocolState(this.wiring.detector().periodStartNanos(), this.wiring.detector().periodNanos(),
 				this.wiring.disseminator().size(), this.wiring.table().departed().tombstones(),
 				this.wiring.duplicateDetector().hasDuplicate(), this.wiring.duplicateDetector().isUriContested(),
-				this.wiring.isolation().isIsolated(), this.wiring.isolation().lastResponseNanos());
+				this.wiring.duplicateDetector().isUriTaken(), this.wiring.isolation().isIsolated(),
+				this.wiring.isolation().lastResponseNanos());
 	}
 
 	/**

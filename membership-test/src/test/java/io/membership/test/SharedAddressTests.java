@@ -79,6 +79,7 @@ class SharedAddressTests {
 		assertThat(this.log.messages()).hasSize(replicas)
 			.allMatch(
 					(message) -> message.startsWith(CONFLICT) && message.contains("remove membership.advertise.host"));
+		assertThat(this.nodes).noneMatch((node) -> ((MembershipFacade) node).isUriTaken());
 	}
 
 	@Test
@@ -118,11 +119,24 @@ class SharedAddressTests {
 	}
 
 	@Test
+	void foreignAddressWithoutADuplicateIsRarelyPinged() {
+		this.network.name(NAME, this.one, this.two);
+		start(replica(this.one));
+		this.network.run(MINUTE);
+		long inFirstMinute = this.sentPackets.get();
+		this.network.run(MINUTE);
+		this.sentPackets.set(0);
+		this.network.run(MINUTE);
+		assertThat(inFirstMinute - this.sentPackets.get()).isGreaterThan(15);
+	}
+
+	@Test
 	void repeatedlyOverwrittenRegistrationIsAConflictUntilItStops() {
 		MembershipFacade node = start(Membership.builder().platform(this.one));
 		overwriteRegistration(node, 3);
 		assertThat(node.state().duplicateUri()).isTrue();
 		assertThat(node.isUriContested()).isTrue();
+		assertThat(node.isUriTaken()).isFalse();
 		assertThat(this.log.messages()).singleElement().asString().startsWith(CONFLICT).contains("table SEED");
 		this.network.run(DuplicateUriDetector.QUIET_PERIOD);
 		assertThat(node.state().duplicateUri()).isFalse();

@@ -94,7 +94,7 @@ public class MembershipHealthIndicator extends AbstractHealthIndicator {
 		if (!MemberStatuses.isAliveOrSuspect(self)) {
 			return "this node's own status is " + self.status().displayName();
 		}
-		if (state.duplicateUri() && state.unanswered() && !NodeState.ownsUri(this.membership)) {
+		if (state.duplicateUri() && state.unanswered() && !NodeState.keepsUri(this.membership)) {
 			return DUPLICATE_URI;
 		}
 		return null;

@@ -40,11 +40,11 @@ public final class NodeState {
 	}
 
 	/**
-	 * Returns whether a node is known to be the process that members reach at its URI.
+	 * Returns whether a node is known to be a process that members can reach at its URI.
 	 */
-	public static boolean ownsUri(Membership node) {
+	public static boolean keepsUri(Membership node) {
 		MembershipFacade engine = engine(node);
-		return engine != null && !engine.isUriContested();
+		return engine != null && !engine.isUriTaken();
 	}
 
 	/** Returns whether a node is known to have a URI that may lead to another process. */
