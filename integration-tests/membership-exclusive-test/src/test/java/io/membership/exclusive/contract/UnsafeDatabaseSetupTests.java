@@ -63,12 +63,13 @@ class UnsafeDatabaseSetupTests extends DatabaseContract {
 			MySQL   | ('wsrep_on', 'ON'), ('wsrep_provider', 'none')              | cannot read the tables
 			MySQL   | ('group_replication_single_primary_mode', 'ON')             | cannot read the tables
 			""")
-	void multiPrimaryReplicationIsRefused(String product, String variables, String message) {
+	void multiPrimaryReplicationIsRefused(String product, String variables, String message, CapturedOutput output) {
 		DataSource server = simulate(product, variables, newDatabase().unpooled());
 		this.runner.withBean(DataSource.class, () -> server)
 			.withPropertyValues("membership.exclusive.initialize-schema=never")
 			.withBean(Payouts.class)
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message));
+		assertThat(output).doesNotContain("until the database is available");
 	}
 
 	@Test

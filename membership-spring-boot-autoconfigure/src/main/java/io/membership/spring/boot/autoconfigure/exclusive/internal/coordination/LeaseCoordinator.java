@@ -172,7 +172,7 @@ public final class LeaseCoordinator implements ExclusiveRun.Listener {
 		});
 		this.heartbeat.start(this::runHeartbeat, this::endSession);
 		awaitHeartbeat();
-		if (this.session.failure() instanceof InvalidMembershipPropertyException refusal) {
+		if (this.session.endStartup() instanceof InvalidMembershipPropertyException refusal) {
 			close();
 			throw refusal;
 		}

@@ -22,6 +22,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Sessio
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +93,8 @@ public final class LeaseSession {
 	private volatile boolean disconnected;
 
 	private volatile @Nullable Throwable failure;
+
+	private volatile boolean isStarting = true;
 
 	/** Creates a session, which the first renewal opens. */
 	public LeaseSession(LeaseStorage storage, ClusterFailoverHints hints, Duration lease, MonotonicClock clock,
@@ -270,6 +273,15 @@ public final class LeaseSession {
 		}
 	}
 
+	/**
+	 * Returns the latest failure. An invalid configuration fails the startup until now,
+	 * and is logged afterwards.
+	 */
+	public @Nullable Throwable endStartup() {
+		this.isStarting = false;
+		return this.failure;
+	}
+
 	public void onHeartbeatSucceeded() {
 		if (this.failure != null) {
 			this.failure = null;
@@ -283,7 +295,8 @@ public final class LeaseSession {
 	public boolean onHeartbeatFailed(Throwable ex) {
 		boolean isFirst = this.failure == null;
 		this.failure = ex;
-		if (isFirst) {
+		boolean failsStartup = this.isStarting && ex instanceof InvalidMembershipPropertyException;
+		if (isFirst && !failsStartup) {
 			logger.warn("This instance cannot run exclusive jobs until the database is available: {}", problem());
 		}
 		logger.debug("The periodic database update for exclusive locks failed", ex);
