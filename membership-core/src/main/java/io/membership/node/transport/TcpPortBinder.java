@@ -296,7 +296,7 @@ public final class TcpPortBinder {
 			this.isLogged = true;
 			logger.info(
 					"Bound TCP port {} as a fallback for members that UDP cannot reach. If another server needs this port,"
-							+ " set membership.transport=udp.",
+							+ " set membership.transport=udp. That disables messages and slows cache evictions.",
 					own.getPort());
 		}
 	}
