@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
@@ -185,8 +187,12 @@ record Situation(String name, @Nullable String alert, Consumer<MonitoredCluster>
 				failure("job without an owner", "JobLosesRuns/no-owner", (cluster) -> {
 					MonitoredInstance instance = cluster.misconfigure("c", "membership.ownership.minimum-members=9");
 					cluster.every(1, (i) -> instance.context.getBean(MonitoredInstance.Reports.class).write());
-				}), failure("job gets no connection", "JobInterrupted", (cluster) -> {
+				}), failure("call gets no connection", "JobFailed", (cluster) -> runJob(cluster, () -> {
+					throw new CannotCreateTransactionException("The pool is empty");
+				})), failure("call gets no connection after a commit", "JobInterrupted", (cluster) -> {
 					runJob(cluster, () -> {
+						new TransactionTemplate(cluster.get("c").context.getBean(PlatformTransactionManager.class))
+							.executeWithoutResult((status) -> database(cluster).execute("SELECT 1"));
 						throw new CannotCreateTransactionException("The pool is empty");
 					});
 					awaitGauge(cluster, "interrupted", true);
