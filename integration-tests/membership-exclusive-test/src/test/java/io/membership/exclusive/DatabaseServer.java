@@ -2,8 +2,6 @@ package io.membership.exclusive;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 import io.membership.testsupport.Programs;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +66,7 @@ public final class DatabaseServer implements AutoCloseable {
 		this.folder = Files.createTempDirectory("membership-database");
 		this.product = product;
 		this.address = address;
-		this.port = freePort();
+		this.port = ServerPorts.free();
 		Files.setPosixFilePermissions(this.folder, PosixFilePermissions.fromString("rwxrwxrwx"));
 		Files.setPosixFilePermissions(Files.writeString(this.folder.resolve("init.sql"), INIT_FILE),
 				PosixFilePermissions.fromString("rw-r--r--"));
@@ -125,7 +124,7 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private void startStandby() throws IOException {
 		await(launch("pg_basebackup -h 127.0.0.1 -p " + this.port + " -U root -D standby -R -N -c fast"));
-		this.standbyPort = freePort();
+		this.standbyPort = ServerPorts.free();
 		this.standby = launch(postgres("standby", this.standbyPort));
 		connect(this.standbyPort);
 	}
@@ -140,7 +139,7 @@ public final class DatabaseServer implements AutoCloseable {
 		end(this.process, "-QUIT");
 		JdbcTemplate promoted = connect(this.standbyPort);
 		promoted.execute("SELECT pg_promote()");
-		int formerPort = freePort();
+		int formerPort = ServerPorts.free();
 		Process former = launch(postgres("data", formerPort) + " --synchronous_standby_names=");
 		inspection.accept(connect(formerPort), promoted);
 		end(former, "-QUIT");
@@ -154,7 +153,7 @@ public final class DatabaseServer implements AutoCloseable {
 	 * Puts PgBouncer with transaction pooling between this server and {@link #clientUrl}.
 	 */
 	public void addPgBouncer() throws IOException {
-		this.clientPort = freePort();
+		this.clientPort = ServerPorts.free();
 		Files.writeString(this.folder.resolve("pgbouncer.ini"), """
 				[databases]
 				postgres = host=127.0.0.1 port=%s user=root
@@ -175,12 +174,6 @@ public final class DatabaseServer implements AutoCloseable {
 	public String clientUrl(String host) {
 		return (this.pgBouncer != null)
 				? url(host).replace(":" + this.port, ":" + this.clientPort) + "&prepareThreshold=0" : url(host);
-	}
-
-	private static int freePort() throws IOException {
-		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return free.getLocalPort();
-		}
 	}
 
 	private void await(Process program) throws IOException {

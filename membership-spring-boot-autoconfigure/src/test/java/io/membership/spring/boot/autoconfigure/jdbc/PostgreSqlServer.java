@@ -2,8 +2,6 @@ package io.membership.spring.boot.autoconfigure.jdbc;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 import io.membership.testsupport.Programs;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -52,10 +51,7 @@ final class PostgreSqlServer implements AutoCloseable {
 		if (isRoot()) {
 			Files.setOwner(folder, folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
 		}
-		int port;
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			port = socket.getLocalPort();
-		}
+		int port = ServerPorts.free();
 		PostgreSqlServer database = new PostgreSqlServer(programs, folder, port);
 		Process creation = database.run("initdb", "--auth=trust", "--username=" + USER, "--no-sync",
 				"--pgdata=" + folder.resolve("data"));
