@@ -200,7 +200,9 @@ public final class JdbcExclusiveWork implements ExclusiveWork, LockAcquisitionSw
 		if (current != null && current.runner().run(lock, jobCall, timeLimit, body)) {
 			return true;
 		}
-		if (!this.running && lock.counter("skipped").sum() == 0) {
+		// Spring's scheduler stops a little later, and another instance runs what is due
+		boolean isScheduled = jobCall != null && jobCall.job().definition().schedule() != null;
+		if (!this.running && !isScheduled && lock.counter("skipped").sum() == 0) {
 			logger.warn("Skipped an exclusive job, because the application has not started yet or has stopped: lock={}",
 					lock.name());
 		}

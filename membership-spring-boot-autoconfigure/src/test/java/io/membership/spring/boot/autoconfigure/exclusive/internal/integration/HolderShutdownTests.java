@@ -23,6 +23,20 @@ class HolderShutdownTests extends AbstractJobInstanceTests {
 		assertThat(leaving.heartbeat().meter("held")).isZero();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void onlyAnUnscheduledCallAfterTheStopIsAWarning(boolean isScheduled, CapturedOutput output) {
+		Instance stopped = new Instance(Yearly.class).acquireLock();
+		stopped.context.stop();
+		if (isScheduled) {
+			stopped.triggerScheduledTasks();
+		}
+		else {
+			stopped.work.run(LOCK, (lease) -> stopped.commit());
+		}
+		assertThat(output.getAll().contains("Skipped an exclusive job")).isNotEqualTo(isScheduled);
+	}
+
 	@Test
 	void lastInstanceKeepsItsLockForDirectCalls() {
 		Instance last = new Instance(Yearly.class).acquireLock();
