@@ -69,7 +69,9 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 			boolean hasJoined = hasJoined(receiver, call, firstCalls);
 			for (Kind kind : List.of(Kind.EVICTION, Kind.EVENT, Kind.MESSAGE)) {
 				long count = this.ledger.count(receiver, kind, call);
-				if (count > 1 || (count == 0 && hasJoined && !mayBeLost)) {
+				// An eviction is applied again after an earlier one that it has overtaken
+				boolean isDuplicate = count > 1 && kind != Kind.EVICTION;
+				if (isDuplicate || (count == 0 && hasJoined && !mayBeLost)) {
 					violations.add(receiver + " has received its " + kind + " " + count + " times");
 				}
 			}
