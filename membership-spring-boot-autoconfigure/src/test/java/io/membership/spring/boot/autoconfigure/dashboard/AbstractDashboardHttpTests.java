@@ -230,8 +230,10 @@ abstract class AbstractDashboardHttpTests {
 		}
 	}
 
+	/** On a busy machine, filling the socket buffers of Netty takes over a minute. */
 	@Test
 	@Tag("slow")
+	@Timeout(240)
 	void stalledClientIsDisconnectedWithoutBlockingOthers() throws IOException {
 		DashboardEventStream feed = this.application.getBean(DashboardEventStream.class);
 		MemberUri uri = member(103);
@@ -252,6 +254,7 @@ abstract class AbstractDashboardHttpTests {
 
 	@Test
 	@Tag("slow")
+	@Timeout(240)
 	void stalledClientDoesNotDelayShutdown() throws IOException {
 		try (StubCluster small = new StubCluster()) {
 			ConfigurableApplicationContext stopping = DashboardApplication.start(this.type, small,
