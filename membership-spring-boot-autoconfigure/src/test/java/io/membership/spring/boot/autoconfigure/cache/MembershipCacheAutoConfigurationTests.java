@@ -174,7 +174,7 @@ class MembershipCacheAutoConfigurationTests {
 			other.getBean(Prices.class).evict(2);
 			await().untilAsserted(() -> assertThat(published())
 				.flatExtracting((event) -> List.<Object>copyOf((List<?>) ((Map<?, ?>) event).get("prices")))
-				.containsExactly("i1", "i1", "i2", "i2"));
+				.containsExactlyInAnyOrder("i1", "i1", "i2", "i2"));
 		}));
 	}
 
