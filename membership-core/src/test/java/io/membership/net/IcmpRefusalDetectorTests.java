@@ -28,6 +28,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
  * Tests for {@link IcmpRefusalDetector}, with real ports on the loopback interface.
  */
 @Timeout(20)
+@Tag("slow")
 class IcmpRefusalDetectorTests {
 
 	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -212,7 +213,6 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void fileDescriptorsDoNotLeak() throws Exception {
 		UdpRefusals.assumeReported();
 		assumeThat(ManagementFactory.getOperatingSystemMXBean()).as("Only Unix systems count file descriptors")

@@ -59,6 +59,7 @@ class GracefulShutdownTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void runningRequestOnTomcatReachesOtherInstancesAfterTheLeave() {
 		runningRequestReachesOtherInstances(WebApplicationType.SERVLET);
 	}

@@ -59,6 +59,7 @@ import static org.mockito.Mockito.mock;
  * Tests for {@link MembershipBusAutoConfiguration} with two applications.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MembershipBusAutoConfigurationTests {
 
 	private static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM,
@@ -147,7 +148,6 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void eventsAreAcknowledgedWhenTracingIsEnabled() {
 		String trace = "spring.cloud.bus.trace.enabled=true";
 		this.shop.withPropertyValues(trace).run((context) -> this.billing.withPropertyValues(trace).run((other) -> {
@@ -189,7 +189,6 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void httpResponseContainsTheReasonForARejection() {
 		new ReactiveWebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(PathServiceMatcherAutoConfiguration.class,
@@ -252,7 +251,6 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void applicationStartsWithAMockedNode() {
 		this.emptyRunner.withBean(Membership.class, () -> mock(Membership.class))
 			.run((context) -> assertThat(context).hasNotFailed());

@@ -16,6 +16,7 @@ import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -60,6 +61,7 @@ import static org.mockito.Mockito.mock;
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class CacheEvictionEdgeCaseTests {
 
 	private final FakeEventCluster cluster = new FakeEventCluster();

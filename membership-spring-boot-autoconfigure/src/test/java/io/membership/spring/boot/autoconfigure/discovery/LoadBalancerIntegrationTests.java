@@ -49,6 +49,7 @@ class LoadBalancerIntegrationTests {
 	private static final int CHOICES = 12;
 
 	@Test
+	@Tag("slow")
 	void crashedInstanceIsNotChosenOnceTheEventIsPublished() throws Exception {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership victim = service(cluster, 8081);
@@ -94,6 +95,7 @@ class LoadBalancerIntegrationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void callByServiceNameReachesARandomServerPort() {
 		try (ConfigurableApplicationContext server = application(Server.class, WebApplicationType.SERVLET,
 				"spring.application.name=orders", "server.port=0", "management.server.port=0",

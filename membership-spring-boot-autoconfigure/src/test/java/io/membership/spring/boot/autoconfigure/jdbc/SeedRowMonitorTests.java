@@ -14,6 +14,7 @@ import io.membership.Membership;
 import io.membership.MembershipState;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
@@ -64,6 +65,7 @@ class SeedRowMonitorTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void restartAfterACrashIsNotObserved() {
 		runIntervals(1, new Node());
 		Node successor = new Node();
