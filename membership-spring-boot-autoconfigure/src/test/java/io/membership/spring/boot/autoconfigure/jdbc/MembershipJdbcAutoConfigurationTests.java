@@ -11,6 +11,7 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.health.MembershipHealthIndicator;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,7 @@ class MembershipJdbcAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void processThatWritesTheSameRowIsAnAddressConflict() {
 		this.contextRunner.run((context) -> {
 			assertThat(context).hasSingleBean(SeedRowMonitor.class);

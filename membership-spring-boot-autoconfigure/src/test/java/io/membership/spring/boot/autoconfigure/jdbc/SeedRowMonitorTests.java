@@ -34,6 +34,7 @@ import static org.mockito.Mockito.spy;
  * Tests how {@link SeedRowMonitor} and {@link JdbcSeedProvider} detect another process
  * that writes this node's row.
  */
+@Tag("slow")
 class SeedRowMonitorTests {
 
 	private static final MemberUri URI = MemberUri.parse("192.0.2.2:3301");
@@ -65,7 +66,6 @@ class SeedRowMonitorTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void restartAfterACrashIsNotObserved() {
 		runIntervals(1, new Node());
 		Node successor = new Node();
