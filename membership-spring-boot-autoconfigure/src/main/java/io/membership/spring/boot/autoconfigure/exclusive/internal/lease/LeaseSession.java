@@ -84,7 +84,7 @@ public final class LeaseSession {
 
 	private volatile ExclusiveTablesSnapshot snapshot = ExclusiveTablesSnapshot.EMPTY;
 
-	/** The latest snapshot in which this session was open, before the current one. */
+	/** The last earlier snapshot in which the row of this process was open. */
 	private ExclusiveTablesSnapshot lastOpen = ExclusiveTablesSnapshot.EMPTY;
 
 	/** When the last successful renewal was sent. */
