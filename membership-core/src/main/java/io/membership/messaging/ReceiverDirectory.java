@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
@@ -88,8 +87,7 @@ final class ReceiverDirectory {
 	/** Returns whether a dead member's host has reported its port as closed. */
 	boolean hasCrashed(MemberUri member) {
 		Member known = this.members.get(member);
-		Evidence evidence = (known != null) ? known.evidence() : null;
-		return evidence != null && (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty());
+		return known != null && MemberStatuses.wasRefused(known.evidence());
 	}
 
 	static boolean mayContain(long filter, long topicFilter) {

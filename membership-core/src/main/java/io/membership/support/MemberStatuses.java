@@ -1,5 +1,6 @@
 package io.membership.support;
 
+import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,11 @@ public final class MemberStatuses {
 	/** Returns {@code false} for an unknown member. */
 	public static boolean isAliveOrSuspect(@Nullable Member member) {
 		return member != null && isAliveOrSuspect(member.status());
+	}
+
+	/** Returns whether a failed member's host has reported its port as closed. */
+	public static boolean wasRefused(@Nullable Evidence evidence) {
+		return evidence != null && (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty());
 	}
 
 }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.membership.Evidence;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Rumor;
+import io.membership.support.MemberStatuses;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.ProtocolEnvironment;
 import org.slf4j.Logger;
@@ -183,9 +183,8 @@ public final class IsolationDetector {
 	 * This node is then not cut off, and the death has had its own warning.
 	 */
 	private boolean hasCrashed(MemberUri uri) {
-		Evidence evidence = this.table.flags(uri).evidence();
-		return this.table.hasStatus(uri, MemberStatus.DEAD) && evidence != null
-				&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty());
+		return this.table.hasStatus(uri, MemberStatus.DEAD)
+				&& MemberStatuses.wasRefused(this.table.flags(uri).evidence());
 	}
 
 	private long secondsSinceResponse(long now) {

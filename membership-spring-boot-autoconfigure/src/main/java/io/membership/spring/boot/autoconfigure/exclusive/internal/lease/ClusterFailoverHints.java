@@ -22,6 +22,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Exclus
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,8 +197,7 @@ public final class ClusterFailoverHints {
 				return SessionEndReason.LEFT;
 			}
 			Evidence evidence = member.evidence();
-			if (member.status() != MemberStatus.ALIVE && evidence != null
-					&& (evidence.cause() == Evidence.Cause.REFUSED || !evidence.refused().isEmpty())) {
+			if (member.status() != MemberStatus.ALIVE && evidence != null && MemberStatuses.wasRefused(evidence)) {
 				return SessionEndReason.REFUSED;
 			}
 			if (List.of(VERSION, session.id()).equals(member.payload().get(PAYLOAD_KEY))) {
