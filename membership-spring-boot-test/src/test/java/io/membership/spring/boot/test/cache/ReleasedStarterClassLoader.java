@@ -9,15 +9,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the core and the auto-configuration of the latest release. Spring and the classes
- * of the tests are shared with the current code.
+ * Loads the core and the auto-configuration of the release {@code f6d0a6e1}. Spring and
+ * the classes of the tests are shared with the current code.
  */
 final class ReleasedStarterClassLoader extends URLClassLoader {
 
 	static final ReleasedStarterClassLoader INSTANCE = new ReleasedStarterClassLoader();
 
 	private ReleasedStarterClassLoader() {
-		super(new URL[] { jar("membership-core.jar"), jar("membership-spring-boot-autoconfigure.jar") },
+		super(new URL[] { jar("engines/06-f6d0a6e.jar"), jar("autoconfigure-f6d0a6e.jar") },
 				ReleasedStarterClassLoader.class.getClassLoader());
 	}
 
