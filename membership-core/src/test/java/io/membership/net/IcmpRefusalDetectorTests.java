@@ -28,7 +28,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
  * Tests for {@link IcmpRefusalDetector}, with real ports on the loopback interface.
  */
 @Timeout(20)
-@Tag("slow")
 class IcmpRefusalDetectorTests {
 
 	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -213,6 +212,7 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void fileDescriptorsDoNotLeak() throws Exception {
 		UdpRefusals.assumeReported();
 		assumeThat(ManagementFactory.getOperatingSystemMXBean()).as("Only Unix systems count file descriptors")

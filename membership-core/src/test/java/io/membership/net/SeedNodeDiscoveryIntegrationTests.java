@@ -16,7 +16,6 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
 import io.membership.UnroutableAddressException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,7 +75,6 @@ class SeedNodeDiscoveryIntegrationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void hangingNameDoesNotDelayOtherSeeds() throws Exception {
 		CountDownLatch release = new CountDownLatch(1);
 		AddressBook.Lookup names = (host) -> {

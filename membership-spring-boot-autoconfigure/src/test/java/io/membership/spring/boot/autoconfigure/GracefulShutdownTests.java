@@ -59,7 +59,6 @@ class GracefulShutdownTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runningRequestOnTomcatReachesOtherInstancesAfterTheLeave() {
 		runningRequestReachesOtherInstances(WebApplicationType.SERVLET);
 	}

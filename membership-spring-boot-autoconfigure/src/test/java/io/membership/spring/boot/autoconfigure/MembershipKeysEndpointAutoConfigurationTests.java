@@ -74,7 +74,6 @@ class MembershipKeysEndpointAutoConfigurationTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	@Tag("slow")
 	void rotatesTheKeyOfAllMembersOverHttp(CapturedOutput output) {
 		try (LoopbackCluster cluster = new LoopbackCluster();
 				ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",

@@ -59,7 +59,6 @@ import static org.mockito.Mockito.mock;
  * Tests for {@link MembershipBusAutoConfiguration} with two applications.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
 class MembershipBusAutoConfigurationTests {
 
 	private static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM,
@@ -148,6 +147,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void eventsAreAcknowledgedWhenTracingIsEnabled() {
 		String trace = "spring.cloud.bus.trace.enabled=true";
 		this.shop.withPropertyValues(trace).run((context) -> this.billing.withPropertyValues(trace).run((other) -> {
@@ -189,6 +189,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void httpResponseContainsTheReasonForARejection() {
 		new ReactiveWebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(PathServiceMatcherAutoConfiguration.class,
@@ -251,6 +252,7 @@ class MembershipBusAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void applicationStartsWithAMockedNode() {
 		this.emptyRunner.withBean(Membership.class, () -> mock(Membership.class))
 			.run((context) -> assertThat(context).hasNotFailed());

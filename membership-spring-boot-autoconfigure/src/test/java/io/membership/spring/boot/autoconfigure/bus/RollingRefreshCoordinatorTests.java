@@ -154,7 +154,6 @@ class RollingRefreshCoordinatorTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void stopsAtTheFirstInstanceThatFails() {
 		this.duringRefresh = (number) -> Assert.isTrue(number != 1, "hunter2");
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop"))
@@ -164,7 +163,6 @@ class RollingRefreshCoordinatorTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void stopsAtTheFirstInstanceWhoseHealthIsDown() {
 		this.duringRefresh = (number) -> this.unhealthy = true;
 		assertThatIllegalStateException().isThrownBy(() -> refresh("shop")).withMessageContaining("DOWN");

@@ -6,7 +6,6 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -61,7 +60,6 @@ class HealthGroupTests {
 				"management.endpoint.health.group.traffic.include=db");
 
 	@Test
-	@Tag("slow")
 	void instanceIsNotFoundWhileItsGroupIsDownButIsCalledIfItIsTheLast() {
 		this.runner.run((context) -> {
 			DiscoveryClient discovery = context.getBean(DiscoveryClient.class);

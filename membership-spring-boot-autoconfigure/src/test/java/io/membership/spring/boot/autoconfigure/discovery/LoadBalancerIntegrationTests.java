@@ -49,7 +49,6 @@ class LoadBalancerIntegrationTests {
 	private static final int CHOICES = 12;
 
 	@Test
-	@Tag("slow")
 	void crashedInstanceIsNotChosenOnceTheEventIsPublished() throws Exception {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership victim = service(cluster, 8081);
@@ -95,7 +94,6 @@ class LoadBalancerIntegrationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void callByServiceNameReachesARandomServerPort() {
 		try (ConfigurableApplicationContext server = application(Server.class, WebApplicationType.SERVLET,
 				"spring.application.name=orders", "server.port=0", "management.server.port=0",

@@ -5,7 +5,6 @@ import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestApplication;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,7 +31,6 @@ class MembershipTargetsEndpointAutoConfigurationTests {
 	 */
 	@ParameterizedTest
 	@EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-	@Tag("slow")
 	void respondsInThePrometheusHttpSdFormat(WebApplicationType type) {
 		try (ConfigurableApplicationContext application = TestApplication
 			.builder(type, "test.needs=actuator,json,cloud", EXPOSED,

@@ -83,7 +83,6 @@ class UnreachableInstanceTests {
 
 	@ParameterizedTest
 	@EnumSource
-	@Tag("slow")
 	void unreachableInstanceIsNotCalledUntilItsEjectionEnds(Caller caller) {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, caller)).isOne();

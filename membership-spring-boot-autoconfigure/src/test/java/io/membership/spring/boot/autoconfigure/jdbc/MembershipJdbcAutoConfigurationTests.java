@@ -11,7 +11,6 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.health.MembershipHealthIndicator;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +52,6 @@ class MembershipJdbcAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void processThatWritesTheSameRowIsAnAddressConflict() {
 		this.contextRunner.run((context) -> {
 			assertThat(context).hasSingleBean(SeedRowMonitor.class);

@@ -14,7 +14,6 @@ import io.membership.Membership;
 import io.membership.MembershipState;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
@@ -34,7 +33,6 @@ import static org.mockito.Mockito.spy;
  * Tests how {@link SeedRowMonitor} and {@link JdbcSeedProvider} detect another process
  * that writes this node's row.
  */
-@Tag("slow")
 class SeedRowMonitorTests {
 
 	private static final MemberUri URI = MemberUri.parse("192.0.2.2:3301");
