@@ -32,11 +32,12 @@ class GuessableKeyDetectorTests {
 		assertThat(GuessableKeyDetector.findProblem(key)).isNull();
 	}
 
+	/** Uses Tarantool's cipher, which derives no key from the passphrase. */
 	@Test
 	void applicationStartsAndWarnsOfAShortKeyAndOfForeignNames(CapturedOutput output) {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 			.withPropertyValues("membership.address=127.0.0.1", "membership.port=0", "membership.encryption.key=qzj",
-					"membership.k=5", "membership.ACK_TIMEOUT_SECONDS=1")
+					"membership.encryption.cipher=aes-256-cbc", "membership.k=5", "membership.ACK_TIMEOUT_SECONDS=1")
 			.run((context) -> assertThat(context).hasNotFailed());
 
 		assertThat(output)

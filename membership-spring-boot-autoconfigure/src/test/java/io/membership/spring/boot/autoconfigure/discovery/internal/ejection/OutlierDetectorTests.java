@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.ejection;
 
+import java.lang.reflect.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +30,6 @@ import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceI
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings;
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,8 +49,6 @@ import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.withSettings;
 
 /**
  * Tests outlier detection from the outcome of calls to the list of callable instances, at
@@ -64,7 +63,9 @@ class OutlierDetectorTests {
 
 	private final Random random = new Random(SEED);
 
-	private final Membership membership = mock(Membership.class, withSettings().stubOnly());
+	/** Knows no member. A Mockito mock would walk the stack on each of many calls. */
+	private final Membership membership = (Membership) Proxy.newProxyInstance(getClass().getClassLoader(),
+			new Class<?>[] { Membership.class }, (proxy, method, arguments) -> Optional.empty());
 
 	private final ServiceIndex index = new ServiceIndex();
 
@@ -105,7 +106,6 @@ class OutlierDetectorTests {
 
 	@ParameterizedTest
 	@ValueSource(doubles = { 1, 0.5 })
-	@Tag("slow")
 	void fewerThanOnePercentOfCallsFailWithOneSickInstanceOfFive(double rate) {
 		start(5);
 		run(10);
@@ -116,7 +116,6 @@ class OutlierDetectorTests {
 
 	@ParameterizedTest
 	@CsvSource({ "2, 1", "5, 1", "2, 0.5", "5, 0.5", "5, 0.1", "20, 0.3" })
-	@Tag("slow")
 	void noInstanceIsEjectedIfAllFailAlike(int size, double rate) {
 		start(size);
 		run(5);
@@ -283,7 +282,6 @@ class OutlierDetectorTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 1, 4, 40, 4000 })
-	@Tag("slow")
 	void sickInstanceIsEjectedHoweverFewTenantsItHas(int tenants) {
 		start(4);
 		runTenants(tenants, (tenant, instance) -> instance == 0);
