@@ -1,8 +1,6 @@
 package io.membership.benchmark;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
@@ -14,6 +12,7 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.support.caching.CacheAccessor;
 import io.lettuce.core.support.caching.CacheFrontend;
 import io.lettuce.core.support.caching.ClientSideCaching;
+import io.membership.testsupport.ServerPorts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ final class RedisCachePair implements CachePair {
 	private final Map<String, String> entries = new ConcurrentHashMap<>();
 
 	RedisCachePair(IntConsumer onRemoved) throws IOException, InterruptedException {
-		int port = freePort();
+		int port = ServerPorts.free();
 		this.server = new ProcessBuilder("redis-server", "--bind", CachingApplication.HOST, "--port",
 				String.valueOf(port), "--save", "")
 			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -46,12 +45,6 @@ final class RedisCachePair implements CachePair {
 		this.writer = connect(this.writingClient);
 		this.reader = ClientSideCaching.enable(new ObservedCache(this.entries, onRemoved), this.readingClient.connect(),
 				TrackingArgs.Builder.enabled());
-	}
-
-	private static int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return socket.getLocalPort();
-		}
 	}
 
 	private static StatefulRedisConnection<String, String> connect(RedisClient client) throws InterruptedException {

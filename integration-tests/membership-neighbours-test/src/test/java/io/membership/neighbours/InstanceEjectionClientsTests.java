@@ -3,7 +3,6 @@ package io.membership.neighbours;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.membership.Membership;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -78,9 +78,7 @@ class InstanceEjectionClientsTests {
 		});
 		this.server.start();
 		join(this.server.getAddress().getPort());
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			join(socket.getLocalPort());
-		}
+		join(ServerPorts.free());
 	}
 
 	@AfterAll

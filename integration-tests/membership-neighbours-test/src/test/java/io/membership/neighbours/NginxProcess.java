@@ -3,13 +3,13 @@ package io.membership.neighbours;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.membership.testsupport.Programs;
+import io.membership.testsupport.ServerPorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -53,7 +53,7 @@ final class NginxProcess implements AutoCloseable {
 
 	/** Starts a proxy that maps {@code /ops/} to the application's root. */
 	static NginxProcess start(Path folder, String applicationPort) throws IOException {
-		int port = freePort();
+		int port = ServerPorts.free();
 		Path configuration = folder.resolve("nginx.conf");
 		Files.writeString(configuration, CONFIGURATION.formatted(folder, port, Integer.parseInt(applicationPort)));
 		Path output = folder.resolve("output.log");
@@ -68,12 +68,6 @@ final class NginxProcess implements AutoCloseable {
 			return nginx.acceptsConnections();
 		});
 		return nginx;
-	}
-
-	private static int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return socket.getLocalPort();
-		}
 	}
 
 	private static String read(Path file) {

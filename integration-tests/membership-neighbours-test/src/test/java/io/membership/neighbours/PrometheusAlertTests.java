@@ -10,6 +10,7 @@ import java.util.Map;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.neighbours.PrometheusProcess.Alert;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,7 +51,7 @@ class PrometheusAlertTests {
 		this.prometheus = PrometheusProcess.start(folder, ScrapedApplication.USER, ScrapedApplication.PASSWORD);
 		this.billing = run("billing");
 		this.stock = run("stock", seeds());
-		startProcess("orders", seeds());
+		startProcess("orders", seeds(), "membership.port=" + ServerPorts.free(), "server.port=" + ServerPorts.free());
 		this.orders = soon()
 			.until(() -> this.billing.getBean(DiscoveryClient.class).getInstances("orders"),
 					(instances) -> !instances.isEmpty())
@@ -103,7 +104,7 @@ class PrometheusAlertTests {
 	@Test
 	@Tag("exhaustive")
 	void alertNamesInstanceWithWrongKey() throws Exception {
-		int port = PrometheusProcess.freePort();
+		int port = ServerPorts.free();
 		startProcess("orders", seeds(), "server.port=" + port, "membership.encryption.key=another-key");
 		this.prometheus.scrape(Map.of("billing", List.of(port(this.billing)), "stock", List.of(port(this.stock)),
 				"orders", List.of(this.orders.getPort(), port)));

@@ -3,8 +3,6 @@ package io.membership.neighbours;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.membership.testsupport.Programs;
+import io.membership.testsupport.ServerPorts;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -54,7 +53,7 @@ final class PrometheusProcess implements AutoCloseable {
 
 	static PrometheusProcess start(Path folder, String user, String password) throws IOException {
 		Path prometheus = Programs.require("prometheus");
-		int port = freePort();
+		int port = ServerPorts.free();
 		Path targets = Files.writeString(folder.resolve("targets.json"), "[]");
 		Files.writeString(folder.resolve("alerts.yml"), DURATION.matcher(Files.readString(RULES))
 			.replaceAll((match) -> Integer.parseInt(match.group(1)) * 60 / SPEED + "s"));
@@ -74,12 +73,6 @@ final class PrometheusProcess implements AutoCloseable {
 			.redirectOutput(Redirect.INHERIT)
 			.start();
 		return new PrometheusProcess(URI.create("http://127.0.0.1:" + port), targets, process);
-	}
-
-	static int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return socket.getLocalPort();
-		}
 	}
 
 	/** Replaces the scrape targets with the given local ports, keyed by job name. */

@@ -1,8 +1,5 @@
 package io.membership.neighbours.stomp;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -21,6 +18,7 @@ import io.membership.Membership;
 import io.membership.Messages;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.stomp.MembershipStompAutoConfiguration;
+import io.membership.testsupport.ServerPorts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,7 +63,7 @@ final class StompMeasurement {
 
 	@Test
 	void measure() throws Exception {
-		int port = freePort();
+		int port = ServerPorts.free();
 		Process server = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port", String.valueOf(port),
 				"--save", "")
 			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -91,13 +89,6 @@ final class StompMeasurement {
 		}
 		finally {
 			server.destroy();
-		}
-	}
-
-	/** Returns a free port. Redis takes port 0 to mean that it must not listen. */
-	private static int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return socket.getLocalPort();
 		}
 	}
 

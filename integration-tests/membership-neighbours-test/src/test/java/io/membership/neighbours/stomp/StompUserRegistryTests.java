@@ -2,6 +2,7 @@ package io.membership.neighbours.stomp;
 
 import java.util.Objects;
 
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +39,7 @@ class StompUserRegistryTests {
 	@Test
 	void followsInstancesThatJoinLeaveCrashAndRestart() {
 		StompClient bob = this.cluster.connect(this.cluster.a(), "bob", LISTED, "/user/queue/x");
-		StompInstance first = this.cluster.start("shop");
+		StompInstance first = this.cluster.start("shop", "membership.port=" + ServerPorts.free());
 		awaitListed(first, "bob " + LISTED);
 		this.cluster.connect(first, "alice", LISTED);
 		awaitListed("alice " + LISTED, "bob " + LISTED);
