@@ -18,6 +18,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipException;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -239,7 +240,11 @@ class EventLoopGroupTests {
 	}
 
 	private static MembershipBuilder node(Platform platform) {
-		return Membership.builder().platform(platform).bindAddress("127.0.0.1").advertisedHost("127.0.0.1").port(0);
+		return Membership.builder()
+			.platform(platform)
+			.bindAddress("127.0.0.1")
+			.advertisedHost("127.0.0.1")
+			.port(ServerPorts.free());
 	}
 
 	private ProtocolThread started(String name) {

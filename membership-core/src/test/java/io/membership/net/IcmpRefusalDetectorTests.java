@@ -1,28 +1,31 @@
 package io.membership.net;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import com.sun.management.UnixOperatingSystemMXBean;
+import io.membership.testsupport.OpenDescriptors;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link IcmpRefusalDetector}, with real ports on the loopback interface.
@@ -47,18 +50,10 @@ class IcmpRefusalDetectorTests {
 
 	private final IcmpRefusalDetector probes = new IcmpRefusalDetector(this.loop);
 
-	private InetSocketAddress refusing = ANY;
+	private final InetSocketAddress refusing = new InetSocketAddress(LOOPBACK, ServerPorts.free());
 
-	/**
-	 * Picks a closed port below the ephemeral range. Otherwise a probe's own socket might
-	 * get that port and receive the probe.
-	 */
 	@BeforeEach
-	void start() throws IOException {
-		int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-		try (UdpSocket socket = UdpSocket.bindFirstFree(LOOPBACK, port, 100)) {
-			this.refusing = socket.localAddress();
-		}
+	void start() {
 		this.loop.start();
 	}
 
@@ -212,14 +207,12 @@ class IcmpRefusalDetectorTests {
 	}
 
 	@Test
-	@Tag("slow")
-	void fileDescriptorsDoNotLeak() throws Exception {
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "Reads the open files from /proc")
+	void fileDescriptorsDoNotLeak(@TempDir Path directory) throws Exception {
 		UdpRefusals.assumeReported();
-		assumeThat(ManagementFactory.getOperatingSystemMXBean()).as("Only Unix systems count file descriptors")
-			.isInstanceOf(UnixOperatingSystemMXBean.class);
 		send(ANY, this.refusing);
 		next();
-		long before = openFiles();
+		Set<String> before = OpenDescriptors.list(directory);
 		for (int i = 0; i < 200; i++) {
 			send(ANY, this.refusing);
 			next();
@@ -231,11 +224,7 @@ class IcmpRefusalDetectorTests {
 			this.loop.close();
 			this.probes.close();
 		}
-		assertThat(openFiles()).isLessThan(before + IcmpRefusalDetector.MAX_OPEN_SOCKETS);
-	}
-
-	private static long openFiles() {
-		return ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount();
+		await().untilAsserted(() -> assertThat(OpenDescriptors.list(directory)).isSubsetOf(before));
 	}
 
 	private boolean send(InetSocketAddress from, InetSocketAddress to) {

@@ -17,6 +17,7 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
 import io.membership.MembershipTransport;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,7 @@ class MultihomedMemberEncryptionTests {
 
 	@Test
 	void probesAndRefusalProbesAreEncryptedSeparatelyForEachAddress() throws IOException {
-		try (DatagramSocket first = socket("127.0.0.1", 0);
+		try (DatagramSocket first = socket("127.0.0.1", ServerPorts.free());
 				DatagramSocket second = socket("127.0.0.2", first.getLocalPort());
 				Membership node = builder().start()) {
 			List<ByteBuffer> packets = new ArrayList<>();
@@ -70,7 +71,7 @@ class MultihomedMemberEncryptionTests {
 			}
 
 		};
-		try (DatagramSocket first = socket("127.0.0.1", 0);
+		try (DatagramSocket first = socket("127.0.0.1", ServerPorts.free());
 				DatagramSocket second = socket("127.0.0.2", first.getLocalPort());
 				Membership sender = builder().seeds(MemberUri.of("127.0.0.1", first.getLocalPort())).start();
 				Membership receiver = builder().observer(observer).start()) {
@@ -94,7 +95,7 @@ class MultihomedMemberEncryptionTests {
 		return Membership.builder()
 			.platform(machine)
 			.bindAddress("127.0.0.1")
-			.port(0)
+			.port(ServerPorts.free())
 			.transport(MembershipTransport.UDP)
 			.encryptionKey(EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]));
 	}

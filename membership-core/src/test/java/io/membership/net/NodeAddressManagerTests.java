@@ -11,6 +11,8 @@ import io.membership.Membership;
 import io.membership.MembershipException;
 import io.membership.NoAdvertisableAddressException;
 import io.membership.SocketBindException;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +57,7 @@ class NodeAddressManagerTests {
 
 	@Test
 	void aFreePortIsKeptForTheNextRun() {
-		NodeAddressManager address = any();
+		NodeAddressManager address = anyReserved();
 		address.bind().close();
 		MemberUri first = address.boundUri();
 		this.socket = address.bind();
@@ -64,7 +66,7 @@ class NodeAddressManagerTests {
 
 	@Test
 	void aFreePortThatWasTakenMeanwhileIsReplacedByAnother() throws IOException {
-		NodeAddressManager address = any();
+		NodeAddressManager address = anyReserved();
 		address.bind().close();
 		this.other = UdpSocket.bind(loopback(), address.boundUri().port());
 		this.socket = address.bind();
@@ -91,7 +93,7 @@ class NodeAddressManagerTests {
 
 	@Test
 	void autoIncrementBindsTheNextFreePort() throws IOException {
-		this.other = UdpSocket.bind(loopback(), 0);
+		this.other = UdpSocket.bind(loopback(), ServerPorts.free());
 		NodeAddressManager address = new NodeAddressManager(Platform.REAL, LOOPBACK, port(this.other), true, LOOPBACK,
 				0);
 		this.socket = address.bind();
@@ -100,8 +102,8 @@ class NodeAddressManagerTests {
 
 	@Test
 	void advertisedHostAndPortMayDifferFromTheBoundOnes() {
-		NodeAddressManager address = new NodeAddressManager(Platform.REAL, LOOPBACK, 0, false, "gateway.example.org",
-				7777);
+		NodeAddressManager address = new NodeAddressManager(LoopbackPlatform.INSTANCE, LOOPBACK, 0, false,
+				"gateway.example.org", 7777);
 		this.socket = address.bind();
 		assertThat(address.boundUri()).hasToString("gateway.example.org:7777");
 	}
@@ -322,7 +324,8 @@ class NodeAddressManagerTests {
 
 	@Test
 	void unresolvableBindAddressIsNamedInTheFailure() {
-		NodeAddressManager address = new NodeAddressManager(Platform.REAL, "999.999.999.999", 0, false, LOOPBACK, 0);
+		NodeAddressManager address = new NodeAddressManager(new FakeAddressPlatform(), "999.999.999.999", 0, false,
+				LOOPBACK, 0);
 		assertThatExceptionOfType(MembershipException.class).isThrownBy(address::bind)
 			.withMessageContaining("999.999.999.999");
 	}
@@ -349,7 +352,8 @@ class NodeAddressManagerTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 7 })
 	void portMappingIsKeptWhenTheHostChanges(int port) {
-		NodeAddressManager address = new NodeAddressManager(Platform.REAL, LOOPBACK, 0, false, "before.example", 7);
+		NodeAddressManager address = new NodeAddressManager(LoopbackPlatform.INSTANCE, LOOPBACK, 0, false,
+				"before.example", 7);
 		this.socket = address.bind();
 		this.other = address.moveTo(MemberUri.of("after.example", port), this.socket);
 		assertThat(this.other).isSameAs(this.socket);
@@ -366,10 +370,10 @@ class NodeAddressManagerTests {
 	}
 
 	@Test
-	void anotherPortNeedsAnotherSocket() throws IOException {
+	void anotherPortNeedsAnotherSocket() {
 		NodeAddressManager address = any();
 		this.socket = address.bind();
-		int free = freePort();
+		int free = ServerPorts.free();
 		this.other = address.moveTo(MemberUri.of(LOOPBACK, free), this.socket);
 		assertThat(port(this.other)).isEqualTo(free);
 	}
@@ -385,9 +389,9 @@ class NodeAddressManagerTests {
 	}
 
 	@Test
-	void moveWithoutASocketAppliesToTheNextBind() throws IOException {
+	void moveWithoutASocketAppliesToTheNextBind() {
 		NodeAddressManager address = any();
-		int free = freePort();
+		int free = ServerPorts.free();
 		address.moveTo(MemberUri.of(LOOPBACK, free), null);
 		this.socket = address.bind();
 		assertThat(port(this.socket)).isEqualTo(free);
@@ -397,10 +401,9 @@ class NodeAddressManagerTests {
 		return new NodeAddressManager(Platform.REAL, LOOPBACK, 0, false, LOOPBACK, 0);
 	}
 
-	private static int freePort() throws IOException {
-		try (UdpSocket free = UdpSocket.bind(loopback(), 0)) {
-			return port(free);
-		}
+	/** Returns a manager whose port no other process takes while it is closed. */
+	private static NodeAddressManager anyReserved() {
+		return new NodeAddressManager(LoopbackPlatform.INSTANCE, LOOPBACK, 0, false, LOOPBACK, 0);
 	}
 
 	private static int port(DatagramPort socket) {

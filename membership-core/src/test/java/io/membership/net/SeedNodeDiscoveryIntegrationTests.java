@@ -1,6 +1,7 @@
 package io.membership.net;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
 import io.membership.UnroutableAddressException;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,6 +82,7 @@ class SeedNodeDiscoveryIntegrationTests {
 		AddressBook.Lookup names = (host) -> {
 			if (host.equals("hangs.invalid")) {
 				awaitUninterruptibly(release);
+				throw new UnknownHostException(host);
 			}
 			return InetAddress.getAllByName(host);
 		};
@@ -138,7 +141,7 @@ class SeedNodeDiscoveryIntegrationTests {
 			.options(QUICK)
 			.bindAddress("127.0.0.1")
 			.advertisedHost("127.0.0.1")
-			.port(0);
+			.port(ServerPorts.free());
 	}
 
 	private Membership start(MembershipBuilder builder) {

@@ -1,11 +1,10 @@
 package io.membership.net;
 
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 import io.membership.MemberUri;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,12 +78,8 @@ class SrvRecordLookupTests {
 	}
 
 	@Test
-	void unreachableServerCausesAnUnknownHostException() throws IOException {
-		int port;
-		try (DatagramSocket gone = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-			port = gone.getLocalPort();
-		}
-		SrvRecordLookup unreachable = new SrvRecordLookup("dns://127.0.0.1:" + port);
+	void unreachableServerCausesAnUnknownHostException() {
+		SrvRecordLookup unreachable = new SrvRecordLookup("dns://127.0.0.1:" + ServerPorts.free());
 		assertThatExceptionOfType(UnknownHostException.class).isThrownBy(() -> unreachable.lookUp(SERVICE))
 			.withMessageContaining(SERVICE);
 	}

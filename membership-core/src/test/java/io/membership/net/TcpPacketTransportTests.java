@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,10 +56,8 @@ class TcpPacketTransportTests {
 	private StreamPort.Connection connection;
 
 	@BeforeEach
-	void listen() throws IOException {
-		try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-			this.address = (InetSocketAddress) free.getLocalSocketAddress();
-		}
+	void listen() {
+		this.address = new InetSocketAddress(LOOPBACK, ServerPorts.free());
 		this.loop.start();
 		onLoop(() -> this.streams.listen(this.address, (packet, from, origin) -> packet.length > 0
 				&& this.events.add(HEX.formatHex(packet) + " " + from + " " + origin)));

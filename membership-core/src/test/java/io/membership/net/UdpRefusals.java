@@ -2,7 +2,6 @@ package io.membership.net;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
@@ -11,6 +10,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -32,9 +32,7 @@ public final class UdpRefusals {
 	private static boolean isClosedPortReported() {
 		InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 		try (Selector selector = Selector.open(); DatagramChannel channel = DatagramChannel.open().bind(anyPort)) {
-			try (DatagramSocket target = new DatagramSocket(anyPort)) {
-				channel.connect(target.getLocalSocketAddress());
-			}
+			channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerPorts.free()));
 			channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
 			channel.write(ByteBuffer.allocate(1));
 			if (selector.select(5000) > 0) {

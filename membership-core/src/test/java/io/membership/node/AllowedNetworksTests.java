@@ -20,6 +20,7 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.net.LoopbackAddresses;
+import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,11 +43,13 @@ class AllowedNetworksTests {
 	private static final List<CidrBlock> WITH_LOOPBACK = List.of(CidrBlock.parse("10.0.0.0/8"),
 			CidrBlock.parse("127.0.0.0/8"));
 
+	/** Suspicion is off, so that a pause of the JVM changes no status. */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(40))
 		.ackTimeout(Duration.ofMillis(20))
 		.antiEntropyPeriod(Duration.ofMillis(400))
 		.suspectTimeout(Duration.ofMillis(80))
+		.suspicionEnabled(false)
 		.build();
 
 	private final BlockingQueue<DropReason> dropped = new LinkedBlockingQueue<>();
@@ -87,6 +90,7 @@ class AllowedNetworksTests {
 	void nodeReceivesItsOwnProbesFromAnotherLocalAddress() throws Exception {
 		LoopbackAddresses.assumeAvailable("127.0.1.1");
 		try (Membership other = Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
 			.advertisedHost("127.0.1.1")
 			.port(0)
 			.options(FAST)
@@ -150,7 +154,9 @@ class AllowedNetworksTests {
 		});
 		this.node.start();
 		this.node.addMember(nonMemberUri());
+		this.node.updateOptions((options) -> options.suspicionEnabled(true));
 		awaitSeen(MemberStatus.DEAD);
+		this.node.updateOptions((options) -> options.suspicionEnabled(false));
 		sendJunk(1);
 		assertThat(nextDropped()).isEqualTo(DropReason.FOREIGN_NETWORK);
 		this.node.setAllowedNetworks(WITH_LOOPBACK);
@@ -172,7 +178,12 @@ class AllowedNetworksTests {
 	}
 
 	private static MembershipBuilder builder() {
-		return Membership.builder().bindAddress(LOOPBACK).advertisedHost(LOOPBACK).port(0).options(FAST);
+		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
+			.bindAddress(LOOPBACK)
+			.advertisedHost(LOOPBACK)
+			.port(0)
+			.options(FAST);
 	}
 
 	private static DatagramSocket nonMember() {
@@ -194,7 +205,6 @@ class AllowedNetworksTests {
 		junk[0] = (byte) 0xc1;
 		int port = this.node.myself().uri().port();
 		this.nonMember.send(new DatagramPacket(junk, length, InetAddress.getLoopbackAddress(), port));
-		;
 	}
 
 	private DropReason nextDropped() throws InterruptedException {

@@ -11,6 +11,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
+import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,11 +24,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(30)
 class DuplicateUriNodeTests {
 
+	/** The suspect timeout is long, so that no pause of the JVM exceeds it. */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(50))
 		.ackTimeout(Duration.ofMillis(20))
 		.antiEntropyPeriod(Duration.ofMillis(100))
-		.suspectTimeout(Duration.ofMillis(150))
+		.suspectTimeout(Duration.ofMinutes(1))
 		.extensions(MembershipOptions.ALL_EXTENSIONS)
 		.build();
 
@@ -66,7 +68,12 @@ class DuplicateUriNodeTests {
 	}
 
 	private static MembershipBuilder builder() {
-		return Membership.builder().advertisedHost("127.0.0.1").bindAddress("127.0.0.1").port(0).options(FAST);
+		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
+			.advertisedHost("127.0.0.1")
+			.bindAddress("127.0.0.1")
+			.port(0)
+			.options(FAST);
 	}
 
 	private Membership add(Membership node) {

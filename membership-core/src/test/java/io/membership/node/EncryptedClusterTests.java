@@ -21,6 +21,7 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.ProbeResult;
+import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -123,6 +124,7 @@ class EncryptedClusterTests {
 
 	private MembershipBuilder builder(Encryption encryption) {
 		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
 			.advertise(HOST, 0)
 			.bindAddress(HOST)
 			.encryption(encryption)

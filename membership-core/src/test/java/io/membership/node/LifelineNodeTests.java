@@ -18,6 +18,7 @@ import io.membership.net.Platform;
 import io.membership.net.UdpRefusals;
 import io.membership.node.transport.LifelineHandshake;
 import io.membership.test.CapturedLog;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +80,7 @@ class LifelineNodeTests {
 				.platform(platform)
 				.bindAddress("127.0.0.1")
 				.advertisedHost("127.0.0.1")
-				.port(0)
+				.port(ServerPorts.free())
 				.seeds(this.nodes.stream()
 					.map((node) -> node.myself().uri().toString())
 					.limit(1)

@@ -37,6 +37,8 @@ import io.membership.MembershipState;
 import io.membership.ProbeResult;
 import io.membership.SocketBindException;
 import io.membership.Subscription;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
@@ -53,20 +55,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 @Timeout(30)
 class MembershipFacadeTests {
 
-	/** Shared by all tests, so that the expensive key derivation runs once. */
 	private static final EncryptionKey KEY = EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH]);
 
 	private static final String LOOPBACK = "127.0.0.1";
 
 	/**
-	 * A DNS label has at most 63 characters, so resolving this name fails without a
-	 * query.
-	 */
-	private static final String UNRESOLVABLE_HOST = "x".repeat(64);
-
-	/**
 	 * Incarnations start at 1 without the identity extension, which makes them
-	 * predictable.
+	 * predictable. Suspicion is off, because a node would refute the suspicion that
+	 * follows a pause of the JVM with a new incarnation.
 	 */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.extensions(EnumSet.complementOf(EnumSet.of(MembershipExtension.IDENTITY)))
@@ -74,6 +70,7 @@ class MembershipFacadeTests {
 		.ackTimeout(Duration.ofMillis(20))
 		.antiEntropyPeriod(Duration.ofMillis(400))
 		.suspectTimeout(Duration.ofMillis(200))
+		.suspicionEnabled(false)
 		.build();
 
 	/** Long timeouts, so that no member is suspected even on a busy machine. */
@@ -207,6 +204,7 @@ class MembershipFacadeTests {
 			node.subscribe(events()::add);
 			node.start();
 			node.addMember(uri(1));
+			enableSuspicion(node);
 			awaitEvent((event) -> event instanceof MemberRemovedEvent && event.member().uri().equals(uri(1)));
 			assertThat(node.member(uri(1))).isEmpty();
 		}
@@ -449,6 +447,7 @@ class MembershipFacadeTests {
 			MemberUri uri = node.myself().uri();
 			awaitMember(other, uri, MemberStatus.ALIVE);
 			node.crash();
+			enableSuspicion(other);
 			awaitMember(other, uri, MemberStatus.DEAD);
 			assertThat(events()).noneMatch((event) -> event.member().status() == MemberStatus.LEFT);
 		}
@@ -576,10 +575,8 @@ class MembershipFacadeTests {
 
 		@Test
 		void contactsPreviouslyKnownMembers() throws InterruptedException {
-			// The refutation of a suspicion would also raise the incarnation
-			MembershipOptions options = FAST.toBuilder().suspicionEnabled(false).build();
-			Membership other = add(builder().options(options).start());
-			Membership node = add(builder().options(options).start());
+			Membership other = started();
+			Membership node = started();
 			node.addMember(other.myself().uri());
 			awaitMember(other, node.myself().uri(), MemberStatus.ALIVE);
 			node.leave();
@@ -596,6 +593,7 @@ class MembershipFacadeTests {
 			node.addMember(other.myself().uri());
 			awaitMember(other, node.myself().uri(), MemberStatus.ALIVE);
 			node.crash();
+			enableSuspicion(other);
 			awaitMember(other, node.myself().uri(), MemberStatus.DEAD);
 			node.start();
 			awaitMember(other, node.myself().uri(), MemberStatus.ALIVE);
@@ -685,7 +683,7 @@ class MembershipFacadeTests {
 					.suspectTimeout(Duration.ofSeconds(20))
 					.build())
 				.start());
-			assertThat(node.probeUri(MemberUri.of(UNRESOLVABLE_HOST, 3301)).join())
+			assertThat(node.probeUri(MemberUri.of("nowhere.invalid", 3301)).join())
 				.isInstanceOf(ProbeResult.NotSent.class);
 		}
 
@@ -745,9 +743,9 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void toAnotherPortBindsIt() throws Exception {
+		void toAnotherPortBindsIt() {
 			Membership node = started();
-			int free = freePort();
+			int free = ServerPorts.free();
 			node.reinit(LOOPBACK, free);
 			assertThat(node.state().boundAddress().getPort()).isEqualTo(free);
 		}
@@ -756,7 +754,7 @@ class MembershipFacadeTests {
 		void toAnotherPortFreesTheOldOne() throws Exception {
 			Membership node = started();
 			int before = node.myself().uri().port();
-			node.reinit(LOOPBACK, freePort());
+			node.reinit(LOOPBACK, ServerPorts.free());
 			try (DatagramChannel channel = DatagramChannel.open()) {
 				channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), before));
 				assertThat(channel.isOpen()).isTrue();
@@ -764,10 +762,10 @@ class MembershipFacadeTests {
 		}
 
 		@Test
-		void toAnotherPortIsReachableThere() throws Exception {
+		void toAnotherPortIsReachableThere() {
 			Membership node = started();
 			Membership other = started();
-			node.reinit(LOOPBACK, freePort());
+			node.reinit(LOOPBACK, ServerPorts.free());
 			assertThat(RetryingProbes.reaches(other, node.myself().uri())).isTrue();
 		}
 
@@ -916,7 +914,12 @@ class MembershipFacadeTests {
 	}
 
 	private MembershipBuilder builder() {
-		return Membership.builder().bindAddress(LOOPBACK).advertisedHost(LOOPBACK).port(0).options(FAST);
+		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
+			.bindAddress(LOOPBACK)
+			.advertisedHost(LOOPBACK)
+			.port(0)
+			.options(FAST);
 	}
 
 	private Membership built() {
@@ -930,6 +933,10 @@ class MembershipFacadeTests {
 	private <T extends Membership> T add(T node) {
 		this.nodes.add(node);
 		return node;
+	}
+
+	private static void enableSuspicion(Membership node) {
+		node.updateOptions((options) -> options.suspicionEnabled(true));
 	}
 
 	private BlockingQueue<MembershipEvent> events() {
@@ -973,17 +980,20 @@ class MembershipFacadeTests {
 
 	/** Returns the length of the longest string that fits as the only payload entry. */
 	private static int largestLength(Membership node) {
-		int length = 1472;
-		while (true) {
+		int fitting = 0;
+		int tooLong = 1472;
+		while (tooLong - fitting > 1) {
+			int length = (fitting + tooLong) / 2;
 			try {
 				node.setPayload("k", "x".repeat(length));
 				node.setPayload("k", null);
-				return length;
+				fitting = length;
 			}
 			catch (IllegalArgumentException ex) {
-				length--;
+				tooLong = length;
 			}
 		}
+		return fitting;
 	}
 
 	private static List<String> threadsOf(int port) {
@@ -1000,14 +1010,8 @@ class MembershipFacadeTests {
 
 	private static DatagramChannel occupied() throws Exception {
 		DatagramChannel channel = DatagramChannel.open();
-		channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+		channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerPorts.free()));
 		return channel;
-	}
-
-	private static int freePort() throws Exception {
-		try (DatagramChannel channel = occupied()) {
-			return port(channel);
-		}
 	}
 
 	private static int port(DatagramChannel channel) throws Exception {

@@ -21,6 +21,7 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message;
+import io.membership.testsupport.LoopbackPlatform;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.encryption.PacketCipherContext;
 import io.membership.wire.encryption.SenderReplayCache;
@@ -116,6 +117,7 @@ class RateLimitedNodeTests {
 
 	private static MembershipBuilder builder() {
 		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
 			.bindAddress(LOOPBACK)
 			.advertisedHost(LOOPBACK)
 			.port(0)

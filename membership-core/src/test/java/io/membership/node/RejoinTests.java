@@ -19,6 +19,8 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -179,12 +181,10 @@ class RejoinTests {
 	private List<Membership> cluster(int size) {
 		List<Membership> cluster = new ArrayList<>();
 		for (int i = 0; i < size; i++) {
-			MembershipBuilder builder = builder(0);
+			int port = ServerPorts.free();
+			MembershipBuilder builder = builder(port);
 			cluster.stream().findFirst().ifPresent((first) -> builder.seeds(first.myself().uri()));
-			Membership unbound = builder.start();
-			int port = unbound.myself().uri().port();
-			unbound.crash();
-			cluster.add(add(builder.port(port).snapshotFile(file(port)).start()));
+			cluster.add(add(builder.snapshotFile(file(port)).start()));
 		}
 		await(() -> cluster.stream().allMatch((node) -> alive(node) == size));
 		return cluster;
@@ -203,7 +203,12 @@ class RejoinTests {
 	}
 
 	private static MembershipBuilder builder(int port) {
-		return Membership.builder().bindAddress(LOOPBACK).advertisedHost(LOOPBACK).port(port).options(FAST);
+		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
+			.bindAddress(LOOPBACK)
+			.advertisedHost(LOOPBACK)
+			.port(port)
+			.options(FAST);
 	}
 
 	private Membership add(Membership node) {

@@ -4,12 +4,11 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
@@ -17,9 +16,10 @@ import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.net.Platform;
 import io.membership.net.UdpSocket;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.OpenDescriptors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,13 +34,12 @@ import static org.awaitility.Awaitility.await;
 @Timeout(30)
 class ResourceExhaustionTests {
 
-	private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
-
+	/** The suspect timeout is long, so that no pause of the JVM exceeds it. */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(40))
 		.ackTimeout(Duration.ofMillis(20))
 		.antiEntropyPeriod(Duration.ofMillis(400))
-		.suspectTimeout(Duration.ofMillis(200))
+		.suspectTimeout(Duration.ofMinutes(1))
 		.build();
 
 	@TempDir
@@ -62,7 +61,7 @@ class ResourceExhaustionTests {
 					throw new OutOfMemoryError("on purpose");
 				}
 				try {
-					return method.invoke(Platform.REAL, arguments);
+					return method.invoke(LoopbackPlatform.INSTANCE, arguments);
 				}
 				catch (InvocationTargetException ex) {
 					throw ex.getCause();
@@ -84,14 +83,11 @@ class ResourceExhaustionTests {
 		start();
 		this.node.close();
 		this.isRunning = false;
-		long before = descriptors();
+		Set<String> before = OpenDescriptors.list(this.directory);
 		this.failingMethod = method;
 		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(this.node::start);
 		assertThat(this.node.state().running()).isFalse();
-		// Any delay would give another test process time to take the free port
-		await("ending threads to close their file descriptors").pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(1))
-			.until(() -> descriptors() <= before);
+		assertNothingWasOpenedSince(before);
 		assertPortIsFree();
 		this.failingMethod = "";
 		this.node.start();
@@ -114,12 +110,14 @@ class ResourceExhaustionTests {
 	@ValueSource(strings = { "nanoTime", "wallMicros" })
 	void shutdownCompletesDespiteErrors(String method) throws IOException {
 		start();
-		long before = descriptors();
+		this.node.close();
+		Set<String> before = OpenDescriptors.list(this.directory);
+		this.node.start();
 		this.failingMethod = method;
 		this.node.close();
 		assertThat(this.node.state().running()).isFalse();
 		assertThat(this.node.myself().status()).isEqualTo(MemberStatus.LEFT);
-		assertThat(descriptors()).isLessThan(before + 1);
+		assertNothingWasOpenedSince(before);
 		assertPortIsFree();
 	}
 
@@ -143,21 +141,14 @@ class ResourceExhaustionTests {
 		this.isRunning = true;
 	}
 
-	private void assertPortIsFree() throws IOException {
-		UdpSocket.bind(InetAddress.getLoopbackAddress(), this.node.myself().uri().port()).close();
+	/** Waits, because threads close their descriptors as they end. */
+	private void assertNothingWasOpenedSince(Set<String> before) {
+		await().atMost(Duration.ofSeconds(20))
+			.untilAsserted(() -> assertThat(OpenDescriptors.list(this.directory)).isSubsetOf(before));
 	}
 
-	/**
-	 * Returns the number of open file descriptors, or 0 if the operating system does not
-	 * report it.
-	 */
-	private static long descriptors() throws IOException {
-		if (!OS.LINUX.isCurrentOs()) {
-			return 0;
-		}
-		try (Stream<Path> open = Files.list(DESCRIPTORS)) {
-			return open.count();
-		}
+	private void assertPortIsFree() throws IOException {
+		UdpSocket.bind(InetAddress.getLoopbackAddress(), this.node.myself().uri().port()).close();
 	}
 
 }

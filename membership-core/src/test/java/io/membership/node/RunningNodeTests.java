@@ -36,6 +36,7 @@ import io.membership.node.state.ReadableMemberList;
 import io.membership.ownership.OwnershipRegistry;
 import io.membership.packet.Message;
 import io.membership.packet.ProbeData;
+import io.membership.testsupport.ServerPorts;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
 import io.membership.wire.encryption.PacketCipher;
@@ -233,7 +234,7 @@ class RunningNodeTests {
 		};
 		Member self = new Member(SELF, MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null);
 		RunningNode created = new RunningNode(Platform.REAL, MembershipTransport.AUTO,
-				UdpSocket.bind(InetAddress.getLoopbackAddress(), 0),
+				UdpSocket.bind(InetAddress.getLoopbackAddress(), ServerPorts.free()),
 				new NodeAddressManager(Platform.REAL, null, 0, false, SELF.host(), SELF.port()), SELF,
 				MembershipOptions.DEFAULTS, encryption, "mesh", Set.of(), new SeedSettings(Set.of(), List.of(), 0),
 				new ReadableMemberList(self, 1, () -> 0),
@@ -247,12 +248,7 @@ class RunningNodeTests {
 
 	/** Returns the URI of a closed port. */
 	private static MemberUri closedPort() {
-		try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-			return MemberUri.of("127.0.0.1", socket.getLocalPort());
-		}
-		catch (IOException ex) {
-			throw new AssertionError(ex);
-		}
+		return MemberUri.of("127.0.0.1", ServerPorts.free());
 	}
 
 	private String next() throws InterruptedException {

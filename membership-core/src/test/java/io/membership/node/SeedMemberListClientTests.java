@@ -32,6 +32,8 @@ import io.membership.node.transport.NodeEncryption;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
 import org.junit.jupiter.api.AfterEach;
@@ -170,10 +172,7 @@ class SeedMemberListClientTests {
 	@Test
 	@Tag("slow")
 	void olderSeedReachesTheClientThroughAPublishedPort() throws IOException {
-		int bound;
-		try (DatagramSocket free = socket()) {
-			bound = free.getLocalPort();
-		}
+		int bound = ServerPorts.free();
 		assertFindsOlderSeed(builder().port(bound).advertisedPort(7),
 				(sender, source) -> sender.equals(MemberUri.of("outer", 7)) && source == bound);
 	}
@@ -242,7 +241,7 @@ class SeedMemberListClientTests {
 	}
 
 	private static MembershipBuilder builder() {
-		return Membership.builder().bindAddress("127.0.0.1").port(0);
+		return Membership.builder().platform(LoopbackPlatform.INSTANCE).bindAddress("127.0.0.1").port(0);
 	}
 
 	private Membership start(MembershipBuilder builder) {

@@ -17,6 +17,7 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.Subscription;
+import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,11 +32,12 @@ class ThrowingCallbacksTests {
 
 	private static final String LOOPBACK = "127.0.0.1";
 
+	/** The suspect timeout is long, so that no pause of the JVM exceeds it. */
 	private static final MembershipOptions FAST = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(40))
 		.ackTimeout(Duration.ofMillis(20))
 		.antiEntropyPeriod(Duration.ofMillis(400))
-		.suspectTimeout(Duration.ofMillis(200))
+		.suspectTimeout(Duration.ofMinutes(1))
 		.build();
 
 	private final Membership peer = builder().start();
@@ -131,7 +133,12 @@ class ThrowingCallbacksTests {
 	}
 
 	private static MembershipBuilder builder() {
-		return Membership.builder().bindAddress(LOOPBACK).advertisedHost(LOOPBACK).port(0).options(FAST);
+		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
+			.bindAddress(LOOPBACK)
+			.advertisedHost(LOOPBACK)
+			.port(0)
+			.options(FAST);
 	}
 
 }

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DeadMyselfTests {
 
 	@RegisterExtension
-	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension(
-			TarantoolStyleNodesExtension.unresolvable("not-available"), 1);
+	static final TarantoolStyleNodesExtension servers = new TarantoolStyleNodesExtension("not-available", 1);
 
 	@Test
 	@Order(1)

@@ -4,6 +4,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.SocketBindException;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +60,8 @@ class InitTests {
 		observer.awaitStatus(original, MemberStatus.DEAD);
 		observer.awaitStatus(otherHost, MemberStatus.ALIVE);
 
-		MemberUri otherPort = moveToAnyPort(moving, "127.0.0.1");
+		MemberUri otherPort = MemberUri.of("127.0.0.1", ServerPorts.free());
+		moving.reinit(otherPort.host(), otherPort.port());
 		try (SilentUdpPort left = new SilentUdpPort(original.port())) {
 			observer.awaitStatus(original, MemberStatus.DEAD);
 			observer.awaitStatus(otherHost, MemberStatus.DEAD);
@@ -69,23 +71,6 @@ class InitTests {
 		moving.reinit(original.host(), original.port());
 		servers.node(1).awaitStatus(observer, MemberStatus.ALIVE);
 		observer.awaitStatus(original, MemberStatus.ALIVE);
-	}
-
-	/** Moves the node to a free port, retrying if the port is taken in the meantime. */
-	private static MemberUri moveToAnyPort(Membership membership, String host) {
-		while (true) {
-			int port;
-			try (SilentUdpPort free = new SilentUdpPort(0)) {
-				port = free.number();
-			}
-			try {
-				membership.reinit(host, port);
-				return MemberUri.of(host, port);
-			}
-			catch (SocketBindException ex) {
-				// Another process took the port
-			}
-		}
 	}
 
 	@Test

@@ -44,7 +44,7 @@ class ProbeUriTests {
 			assertIsRefused(":::");
 
 			assertIsRefused("unix/:/dev/null");
-			MemberUri unknownHost = MemberUri.of(TarantoolStyleNodesExtension.unresolvable("unknown-host"), 9);
+			MemberUri unknownHost = MemberUri.of("unknown-host", 9);
 			// Retry, because the DNS lookup may take longer than the ack timeout
 			eventually(() -> assertThat(server.probe(unknownHost)).isInstanceOf(ProbeResult.NotSent.class));
 			assertIsRefused("-:/");

@@ -89,7 +89,7 @@ class TarantoolEncryptionTests {
 		for (int i = 1; i <= 10; i++) {
 			String host = String.format(Locale.ROOT, "s%03d", i);
 			assertThatIllegalArgumentException().isThrownBy(() -> servers.node(2).membership().probeUri(host + ":oO"));
-			MemberUri unresolvable = MemberUri.of(TarantoolStyleNodesExtension.unresolvable(host), 9);
+			MemberUri unresolvable = MemberUri.of(host, 9);
 			assertThat(servers.node(2).probe(unresolvable)).isNotInstanceOf(ProbeResult.Alive.class);
 		}
 

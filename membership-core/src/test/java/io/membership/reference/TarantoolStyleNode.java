@@ -16,6 +16,7 @@ import io.membership.MembershipCipher;
 import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.packet.Message;
+import io.membership.testsupport.LoopbackPlatform;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.encryption.PacketCipher;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ final class TarantoolStyleNode {
 
 	private Membership start(int port, MembershipOptions options) {
 		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
 			.advertise(this.host, port)
 			.bindAddress(this.bindAddress)
 			.options(options)

@@ -98,12 +98,4 @@ final class TarantoolStyleNodesExtension
 		close();
 	}
 
-	/**
-	 * Returns a host name that fails to resolve without a DNS query, because one label
-	 * exceeds the maximum length (RFC 1035 §2.3.4).
-	 */
-	static String unresolvable(String name) {
-		return name + '.' + "x".repeat(64);
-	}
-
 }

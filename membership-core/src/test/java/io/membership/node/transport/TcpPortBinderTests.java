@@ -16,6 +16,8 @@ import io.membership.MembershipBuilder;
 import io.membership.MembershipException;
 import io.membership.MembershipObserver;
 import io.membership.MembershipTransport;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,8 +33,8 @@ class TcpPortBinderTests {
 
 	@Test
 	void tcpOnlyNodeJoinsAndLeavesANodeWithAutomaticTransport() throws Exception {
-		try (Membership first = node(freePort()).transport(MembershipTransport.TCP).start();
-				Membership second = node(freePort()).seeds(first.myself().uri().toString()).start()) {
+		try (Membership first = node(ServerPorts.free()).transport(MembershipTransport.TCP).start();
+				Membership second = node(ServerPorts.free()).seeds(first.myself().uri().toString()).start()) {
 			await().atMost(TIMEOUT)
 				.until(() -> second.reachedByTcp().contains(first.myself().uri()) && first.members().size() == 2);
 
@@ -47,7 +49,7 @@ class TcpPortBinderTests {
 
 	@Test
 	void occupiedTcpPortFailsOnlyATcpOnlyNode() throws Exception {
-		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+		try (ServerSocket web = new ServerSocket(ServerPorts.free(), 1, InetAddress.getLoopbackAddress())) {
 			assertThatExceptionOfType(MembershipException.class)
 				.isThrownBy(node(web.getLocalPort()).transport(MembershipTransport.TCP)::start)
 				.withMessageContainingAll("membership.transport", "TCP port " + web.getLocalPort());
@@ -75,10 +77,10 @@ class TcpPortBinderTests {
 
 	@Test
 	void moveToAnOccupiedTcpPortFailsAndChangesNothing() throws Exception {
-		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+		try (ServerSocket web = new ServerSocket(ServerPorts.free(), 1, InetAddress.getLoopbackAddress());
 				Membership node = node(0).transport(MembershipTransport.TCP).start()) {
 			int port = node.myself().uri().port();
-			node.reinit("127.0.0.1", freePort());
+			node.reinit("127.0.0.1", ServerPorts.free());
 			node.reinit("127.0.0.1", port);
 
 			assertThatExceptionOfType(MembershipException.class)
@@ -102,7 +104,7 @@ class TcpPortBinderTests {
 			}
 
 		};
-		int port = freePort();
+		int port = ServerPorts.free();
 		try (Membership node = node(port).transport(MembershipTransport.TCP)
 			.allowedNetworks("127.0.1.0/24")
 			.observer(observer)
@@ -128,14 +130,8 @@ class TcpPortBinderTests {
 		}
 	}
 
-	private static int freePort() throws Exception {
-		try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return free.getLocalPort();
-		}
-	}
-
 	private static MembershipBuilder node(int port) {
-		return Membership.builder().bindAddress("127.0.0.1").port(port);
+		return Membership.builder().platform(LoopbackPlatform.INSTANCE).bindAddress("127.0.0.1").port(port);
 	}
 
 }
