@@ -4,6 +4,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,7 +154,14 @@ class LocalServiceDescriberTests {
 
 	@Test
 	void usesTheAddressThatInetUtilsPrefers() throws SocketException {
-		Optional<String> localAddress = NetworkInterface.networkInterfaces()
+		List<NetworkInterface> up = new ArrayList<>();
+		for (NetworkInterface candidate : NetworkInterface.networkInterfaces().toList()) {
+			// InetUtils skips an interface that is down, such as an idle docker0
+			if (candidate.isUp()) {
+				up.add(candidate);
+			}
+		}
+		Optional<String> localAddress = up.stream()
 			.flatMap(NetworkInterface::inetAddresses)
 			.filter((address) -> address instanceof Inet4Address && !address.isLoopbackAddress())
 			.map(InetAddress::getHostAddress)
