@@ -1,16 +1,13 @@
 package io.membership.spring.boot.autoconfigure;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipTransport;
+import io.membership.testsupport.OpenDescriptors;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +35,7 @@ class CheckpointTests {
 		// The JDK opens an internal socket for its first channel and never closes it.
 		// Trigger that now, so that the socket is not attributed to the node
 		LoopbackCluster.builder().start().close();
-		Set<String> before = descriptors(directory);
+		Set<String> before = OpenDescriptors.list(directory);
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 			.withPropertyValues(LoopbackCluster.properties("membership.transport=" + transport,
 					"membership.snapshot-file=" + directory.resolve("snapshot")))
@@ -49,33 +46,11 @@ class CheckpointTests {
 					.seeds(node.myself().uri())
 					.start()) {
 					LoopbackCluster.awaitStatus(node, peer.myself().uri(), MemberStatus.ALIVE);
-					assertThat(descriptors(directory)).anyMatch((open) -> !before.contains(open));
+					assertThat(OpenDescriptors.list(directory)).anyMatch((open) -> !before.contains(open));
 					context.stop();
 				}
-				await().untilAsserted(() -> assertThat(descriptors(directory)).isSubsetOf(before));
+				await().untilAsserted(() -> assertThat(OpenDescriptors.list(directory)).isSubsetOf(before));
 			});
-	}
-
-	/**
-	 * Returns the process's open sockets and selectors, and its open files in the given
-	 * directory.
-	 */
-	private static Set<String> descriptors(Path directory) throws IOException {
-		Set<String> open = new HashSet<>();
-		try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
-			for (Path descriptor : all.toList()) {
-				try {
-					Path target = Files.readSymbolicLink(descriptor);
-					if (!target.isAbsolute() || target.startsWith(directory)) {
-						open.add(descriptor + " " + target);
-					}
-				}
-				catch (NoSuchFileException ex) {
-					// The descriptor was closed after it was listed
-				}
-			}
-		}
-		return open;
 	}
 
 }

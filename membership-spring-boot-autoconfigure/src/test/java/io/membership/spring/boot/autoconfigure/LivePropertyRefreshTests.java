@@ -13,6 +13,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,9 +56,10 @@ class LivePropertyRefreshTests {
 		this.peer = this.cluster.start(LoopbackCluster.builderWithoutSuspicion());
 		write("membership.payload.zone=a");
 		this.application = TestApplication
-			.builder(WebApplicationType.NONE, "test.needs=cloud", "membership.seeds=" + this.peer.myself().uri(),
-					"spring.application.name=orders", "membership.discovery.version=1",
-					"spring.cloud.config.enabled=false", "spring.config.location=" + this.directory.toUri())
+			.builder(WebApplicationType.NONE, "test.needs=cloud", "membership.port=" + ServerPorts.free(),
+					"membership.seeds=" + this.peer.myself().uri(), "spring.application.name=orders",
+					"membership.discovery.version=1", "spring.cloud.config.enabled=false",
+					"spring.config.location=" + this.directory.toUri())
 			.run();
 		this.membership = this.application.getBean(Membership.class);
 		LoopbackCluster.awaitStatus(this.peer, uri(), MemberStatus.ALIVE);

@@ -9,6 +9,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipOptions;
+import io.membership.testsupport.LoopbackPlatform;
 import org.awaitility.Awaitility;
 
 /**
@@ -23,21 +24,18 @@ public final class LoopbackCluster implements AutoCloseable {
 	 */
 	public static final String KEY = "base64:dGhlIGtleSBvZiBhIG1lc2ggaW4gb3VyIHRlc3RzISE=";
 
+	/**
+	 * The cluster name of this JVM. A node keeps probing the port of a stopped peer, and
+	 * must not merge with a node of a parallel JVM that has taken the port.
+	 */
+	public static final String NAME = "loopback-" + ProcessHandle.current().pid();
+
 	private static final MembershipOptions OPTIONS = MembershipOptions.builder()
 		.protocolPeriod(Duration.ofMillis(500))
 		.ackTimeout(Duration.ofMillis(400))
 		.suspectTimeout(Duration.ofSeconds(1))
 		.antiEntropyPeriod(Duration.ofSeconds(1))
 		.build();
-
-	static {
-		// Poll sooner than Awaitility's default of 100 ms, because most conditions become
-		// true much faster on loopback
-		Awaitility.setDefaultPollDelay(Duration.ofMillis(10));
-		Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
-		// A busy machine can exceed the default of 10 s
-		Awaitility.setDefaultTimeout(Duration.ofSeconds(30));
-	}
 
 	private final List<Membership> nodes = new ArrayList<>();
 
@@ -50,18 +48,26 @@ public final class LoopbackCluster implements AutoCloseable {
 	 */
 	public static String[] properties(String... more) {
 		List<String> properties = new ArrayList<>(List.of("membership.address=127.0.0.1", "membership.port=0",
-				"membership.protocol-period=500ms", "membership.ack-timeout=400ms", "membership.suspect-timeout=1s",
-				"membership.anti-entropy-period=1s", "membership.discovery.drain-delay=0"));
+				"membership.cluster-name=" + NAME, "membership.protocol-period=500ms", "membership.ack-timeout=400ms",
+				"membership.suspect-timeout=1s", "membership.anti-entropy-period=1s",
+				"membership.discovery.drain-delay=0"));
 		properties.addAll(List.of(more));
 		return properties.toArray(String[]::new);
 	}
 
 	/**
-	 * Returns a builder for a node of this cluster.
+	 * Returns a builder for a node of this cluster. The node runs on the
+	 * {@link LoopbackPlatform}, so it can restart on its port.
 	 * @return a builder with a free port and short periods
 	 */
 	public static MembershipBuilder builder() {
-		return Membership.builder().bindAddress("127.0.0.1").advertisedHost("127.0.0.1").port(0).options(OPTIONS);
+		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
+			.clusterName(NAME)
+			.bindAddress("127.0.0.1")
+			.advertisedHost("127.0.0.1")
+			.port(0)
+			.options(OPTIONS);
 	}
 
 	/**

@@ -32,7 +32,9 @@ import io.membership.MembershipPreset;
 import io.membership.MembershipState;
 import io.membership.ProbeResult;
 import io.membership.SeedProvider;
+import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.LibraryBuild;
+import io.membership.testsupport.LoopbackPlatform;
 import jakarta.annotation.PostConstruct;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,7 @@ import static org.mockito.Mockito.mock;
 class MembershipAutoConfigurationTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+		.withBean(Platform.class, () -> LoopbackPlatform.INSTANCE)
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 		.withPropertyValues(LoopbackCluster.properties());
 
@@ -237,27 +240,22 @@ class MembershipAutoConfigurationTests {
 
 	@Test
 	void lifelinesAreEnabledByDefault() {
-		this.contextRunner
-			.run((context) -> assertThat(context.getBean(Membership.class).options().lifelines()).isTrue());
-		this.contextRunner.withPropertyValues("membership.lifelines.enabled=false")
-			.run((context) -> assertThat(context.getBean(Membership.class).options().lifelines()).isFalse());
+		assertThat(optionsOf().lifelines()).isTrue();
+		assertThat(optionsOf("membership.lifelines.enabled=false").lifelines()).isFalse();
 	}
 
 	@Test
 	void allExtensionsAreOnUnlessTheyAreDisabled() {
-		this.contextRunner.run((context) -> assertThat(context.getBean(Membership.class).options().extensions())
-			.isEqualTo(MembershipOptions.ALL_EXTENSIONS));
-		this.contextRunner.withPropertyValues("membership.extensions.enabled=false")
-			.run((context) -> assertThat(context.getBean(Membership.class).options().extensions()).isEmpty());
+		assertThat(optionsOf().extensions()).isEqualTo(MembershipOptions.ALL_EXTENSIONS);
+		assertThat(optionsOf("membership.extensions.enabled=false").extensions()).isEmpty();
 	}
 
 	@ParameterizedTest
 	@EnumSource
 	void eachExtensionCanBeDisabled(MembershipExtension extension) {
 		String name = extension.name().toLowerCase(Locale.ROOT).replace('_', '-');
-		this.contextRunner.withPropertyValues("membership.extensions." + name + "=false")
-			.run((context) -> assertThat(context.getBean(Membership.class).options().extensions())
-				.isEqualTo(EnumSet.complementOf(EnumSet.of(extension))));
+		assertThat(optionsOf("membership.extensions." + name + "=false").extensions())
+			.isEqualTo(EnumSet.complementOf(EnumSet.of(extension)));
 	}
 
 	@Test
@@ -333,8 +331,9 @@ class MembershipAutoConfigurationTests {
 	@ParameterizedTest
 	@CsvSource({ "10.1.2.3, 10.1.2.3", "fd00::5, [fd00::5]", "[fd00::5], [fd00::5]" })
 	void advertisesTheAddressOfAPod(String podIp, String host) {
-		this.contextRunner.withPropertyValues("POD_IP=" + podIp, "membership.advertise.host=${POD_IP}")
-			.run((context) -> assertThat(context.getBean(Membership.class).myself().uri().host()).isEqualTo(host));
+		try (Membership node = UnstartedNodes.create("POD_IP=" + podIp, "membership.advertise.host=${POD_IP}")) {
+			assertThat(node.myself().uri().host()).isEqualTo(host);
+		}
 	}
 
 	private static String loopbackInterface() {
@@ -480,6 +479,12 @@ class MembershipAutoConfigurationTests {
 				.filter((name) -> name.endsWith("AutoConfiguration.class"))
 				.map((name) -> ClassUtils.convertResourcePathToClassName(StringUtils.stripFilenameExtension(name)))
 				.toList();
+		}
+	}
+
+	private static MembershipOptions optionsOf(String... properties) {
+		try (Membership node = UnstartedNodes.create(properties)) {
+			return node.options();
 		}
 	}
 

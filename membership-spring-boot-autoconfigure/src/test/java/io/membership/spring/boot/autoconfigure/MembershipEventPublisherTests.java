@@ -95,13 +95,15 @@ class MembershipEventPublisherTests {
 	void publishesStatusChangesOfOtherMembers() {
 		RecordingListener events = new RecordingListener();
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
-			Membership peer = cluster.start();
+			Membership peer = cluster.start(LoopbackCluster.builderWithoutSuspicion());
 			MemberUri uri = peer.myself().uri();
-			this.contextRunner.withPropertyValues("membership.seeds=" + uri)
+			this.contextRunner.withPropertyValues("membership.seeds=" + uri, "membership.suspicion-enabled=false")
 				.withBean(RecordingListener.class, () -> events)
 				.run((context) -> {
 					LoopbackCluster.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.ALIVE);
 					peer.crash();
+					// Until now, a pause of the JVM must not cause a suspicion
+					context.getBean(Membership.class).updateOptions((options) -> options.suspicionEnabled(true));
 					LoopbackCluster.awaitStatus(context.getBean(Membership.class), uri, MemberStatus.DEAD);
 				});
 			assertThat(events.statuses).filteredOn((event) -> event.member().uri().equals(uri))

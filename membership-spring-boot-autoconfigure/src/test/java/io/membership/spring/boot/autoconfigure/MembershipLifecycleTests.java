@@ -16,6 +16,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipListener;
 import io.membership.net.Platform;
+import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +42,7 @@ import static org.mockito.Mockito.mock;
 class MembershipLifecycleTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+		.withBean(Platform.class, () -> LoopbackPlatform.INSTANCE)
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 		.withPropertyValues(LoopbackCluster.properties());
 

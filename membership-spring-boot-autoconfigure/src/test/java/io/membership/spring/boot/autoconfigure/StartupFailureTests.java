@@ -11,6 +11,9 @@ import java.util.Optional;
 
 import io.membership.Membership;
 import io.membership.NoAdvertisableAddressException;
+import io.membership.net.Platform;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +51,7 @@ class StartupFailureTests {
 		ConfigurationPropertySources.attach(context.getEnvironment());
 		this.environment = context.getEnvironment();
 	})
+		.withBean(Platform.class, () -> LoopbackPlatform.INSTANCE)
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 		.withPropertyValues(LoopbackCluster.properties());
 
@@ -73,7 +77,7 @@ class StartupFailureTests {
 
 	@Test
 	void whenPortIsInUseAutoIncrementTakesAnother() throws Exception {
-		try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+		try (DatagramSocket socket = new DatagramSocket(ServerPorts.free(), InetAddress.getLoopbackAddress())) {
 			int port = socket.getLocalPort();
 			this.contextRunner.withPropertyValues("membership.port=" + port, "membership.port-auto-increment=true")
 				.run((context) -> assertThat(context.getBean(Membership.class).myself().uri().port())
@@ -84,7 +88,7 @@ class StartupFailureTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void tcpPortOfTheWebServerIsNotBoundUnlessTheTransportIsTcp(CapturedOutput output) throws Exception {
-		try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+		try (ServerSocket web = new ServerSocket(ServerPorts.free(), 1, InetAddress.getLoopbackAddress())) {
 			int port = web.getLocalPort();
 			var runner = this.contextRunner.withPropertyValues("membership.port=" + port, "server.port=" + port);
 			runner.run((context) -> assertThat(context).hasNotFailed());
@@ -139,7 +143,7 @@ class StartupFailureTests {
 
 	@Test
 	void malformedNetworkToAdvertise() {
-		FailureAnalysis analysis = failureOf("membership.advertise.network=10.0.0.0/40");
+		FailureAnalysis analysis = creationFailureOf("membership.advertise.network=10.0.0.0/40");
 		assertThat(analysis.getDescription()).contains("Property 'membership.advertise.network' is invalid",
 				"Value: 10.0.0.0/40", "is not a network");
 		assertThat(analysis.getAction()).contains("10.0.0.0/8", "fd00::/8");
@@ -147,7 +151,7 @@ class StartupFailureTests {
 
 	@Test
 	void advertisedHostAndInterface() {
-		FailureAnalysis analysis = failureOf("membership.advertise.host=127.0.0.1",
+		FailureAnalysis analysis = creationFailureOf("membership.advertise.host=127.0.0.1",
 				"membership.advertise.interface=eth0");
 		assertThat(analysis.getDescription()).contains("Property 'membership.advertise.interface' is invalid",
 				"'membership.advertise.host' is set as well");
@@ -157,7 +161,7 @@ class StartupFailureTests {
 
 	@Test
 	void advertisedHostAndInterfaceAndNetwork() {
-		FailureAnalysis analysis = failureOf("membership.advertise.host=127.0.0.1",
+		FailureAnalysis analysis = creationFailureOf("membership.advertise.host=127.0.0.1",
 				"membership.advertise.interface=eth0", "membership.advertise.network=10.0.0.0/8");
 		assertThat(analysis.getAction()).contains(
 				"'membership.advertise.host', 'membership.advertise.interface'," + " 'membership.advertise.network'");
@@ -202,7 +206,7 @@ class StartupFailureTests {
 
 	@Test
 	void optionOutOfRange() {
-		FailureAnalysis analysis = failureOf("membership.max-packet-size=100B");
+		FailureAnalysis analysis = creationFailureOf("membership.max-packet-size=100B");
 		assertThat(analysis.getDescription()).contains("Property 'membership.max-packet-size' is invalid", "Value: 100",
 				"Reason: use 256 to 65507 bytes");
 		assertThat(analysis.getAction()).contains("'membership.max-packet-size'");
@@ -210,7 +214,7 @@ class StartupFailureTests {
 
 	@Test
 	void optionThatContradictsAnother() {
-		FailureAnalysis analysis = failureOf("membership.ack-timeout=5s");
+		FailureAnalysis analysis = creationFailureOf("membership.ack-timeout=5s");
 		assertThat(analysis.getDescription()).contains("Property 'membership.ack-timeout' is invalid", "Value: 5000ms",
 				"must not be longer");
 		assertThat(analysis.getAction()).contains("Change 'membership.ack-timeout'");
@@ -218,7 +222,8 @@ class StartupFailureTests {
 
 	@Test
 	void optionThatContradictsAnotherAndIsNotSet() {
-		FailureAnalysis analysis = failureOf("membership.protocol-period=20s", "membership.suspect-timeout=30s");
+		FailureAnalysis analysis = creationFailureOf("membership.protocol-period=20s",
+				"membership.suspect-timeout=30s");
 		assertThat(analysis.getDescription()).contains("Property 'membership.protocol-period' is invalid",
 				"conflicts with 'membership.anti-entropy-period'");
 	}
@@ -259,21 +264,21 @@ class StartupFailureTests {
 
 	@Test
 	void portOutOfRange() {
-		FailureAnalysis analysis = failureOf("membership.port=70000");
+		FailureAnalysis analysis = creationFailureOf("membership.port=70000");
 		assertThat(analysis.getDescription()).contains("'membership.port'", "Value: 70000", "0 to 65535");
 		assertThat(analysis.getAction()).contains("Use a port from 1 to 65535");
 	}
 
 	@Test
 	void advertisedPortOutOfRange() {
-		FailureAnalysis analysis = failureOf("membership.advertise.port=-1");
+		FailureAnalysis analysis = creationFailureOf("membership.advertise.port=-1");
 		assertThat(analysis.getDescription()).contains("'membership.advertise.port'", "Value: -1");
 		assertThat(analysis.getAction()).contains("remove the property");
 	}
 
 	@Test
 	void advertisedHostWithPort() {
-		FailureAnalysis analysis = failureOf("membership.advertise.host=host:3301");
+		FailureAnalysis analysis = creationFailureOf("membership.advertise.host=host:3301");
 		assertThat(analysis.getDescription()).contains("'membership.advertise.host'", "Value: host:3301");
 		assertThat(analysis.getAction()).contains("'membership.advertise.port'");
 	}
@@ -281,7 +286,7 @@ class StartupFailureTests {
 	@Test
 	void blankEncryptionKey() {
 		for (String blank : new String[] { "", "   " }) {
-			FailureAnalysis analysis = failureOf("membership.encryption.key=" + blank);
+			FailureAnalysis analysis = creationFailureOf("membership.encryption.key=" + blank);
 			assertThat(analysis.getDescription()).contains("Property 'membership.encryption.key' is invalid",
 					"The key must not be blank");
 			assertThat(analysis.getAction()).contains("Set 'membership.encryption.key'", "remove it");
@@ -295,7 +300,7 @@ class StartupFailureTests {
 	@Test
 	void encryptionKeyWithAnUnresolvedPlaceholder() {
 		for (String property : new String[] { "key", "keys[0]" }) {
-			FailureAnalysis analysis = failureOf("membership.encryption." + property + "=${NO_SUCH_KEY}");
+			FailureAnalysis analysis = creationFailureOf("membership.encryption." + property + "=${NO_SUCH_KEY}");
 			assertThat(analysis.getDescription()).contains(
 					"Property 'membership.encryption." + property + "' is invalid",
 					"The placeholder could not be resolved, and the literal placeholder text");
@@ -318,7 +323,7 @@ class StartupFailureTests {
 	 */
 	@Test
 	void snapshotFileWithAnUnresolvedPlaceholder() {
-		FailureAnalysis analysis = failureOf("membership.snapshot-file=${NO_SUCH_FOLDER}/mesh");
+		FailureAnalysis analysis = creationFailureOf("membership.snapshot-file=${NO_SUCH_FOLDER}/mesh");
 		assertThat(analysis.getDescription()).contains("'membership.snapshot-file'", "${NO_SUCH_FOLDER}",
 				"The placeholder could not be resolved");
 		assertThat(analysis.getAction()).contains("Set the environment variable");
@@ -337,7 +342,7 @@ class StartupFailureTests {
 
 	@Test
 	void broadcastTogetherWithAnyFreePort() {
-		FailureAnalysis analysis = failureOf("membership.broadcast.enabled=true");
+		FailureAnalysis analysis = creationFailureOf("membership.broadcast.enabled=true");
 		assertThat(analysis.getDescription()).contains("'membership.broadcast.enabled'", "The broadcast port is 0");
 		assertThat(analysis.getAction()).contains("Set 'membership.port'", "'membership.broadcast.port'",
 				"'membership.seeds'");
@@ -345,7 +350,8 @@ class StartupFailureTests {
 
 	@Test
 	void broadcastPortOutOfRange() {
-		FailureAnalysis analysis = failureOf("membership.broadcast.enabled=true", "membership.broadcast.port=65536");
+		FailureAnalysis analysis = creationFailureOf("membership.broadcast.enabled=true",
+				"membership.broadcast.port=65536");
 		assertThat(analysis.getDescription()).contains("'membership.broadcast.port'", "Value: 65536");
 	}
 
@@ -360,7 +366,7 @@ class StartupFailureTests {
 
 	@Test
 	void seedWithTwoSlashes() {
-		FailureAnalysis analysis = failureOf("membership.seeds[0]=dns://mesh.example.com");
+		FailureAnalysis analysis = creationFailureOf("membership.seeds[0]=dns://mesh.example.com");
 		assertThat(analysis.getDescription()).contains("Property 'membership.seeds[0]' is invalid",
 				"Value: dns://mesh.example.com");
 		assertThat(analysis.getAction()).contains("three slashes");
@@ -368,14 +374,15 @@ class StartupFailureTests {
 
 	@Test
 	void srvSeedWithAPort() {
-		FailureAnalysis analysis = failureOf("membership.seeds[0]=dns+srv:///_membership._udp.example.com:3301");
+		FailureAnalysis analysis = creationFailureOf(
+				"membership.seeds[0]=dns+srv:///_membership._udp.example.com:3301");
 		assertThat(analysis.getDescription()).contains("Property 'membership.seeds[0]' is invalid");
 		assertThat(analysis.getAction()).contains("a DNS SRV name without a port");
 	}
 
 	@Test
 	void malformedAllowedMember() {
-		FailureAnalysis analysis = failureOf("membership.allowed-members[0]=::1:3301");
+		FailureAnalysis analysis = creationFailureOf("membership.allowed-members[0]=::1:3301");
 		assertThat(analysis.getDescription()).contains("Property 'membership.allowed-members[0]' is invalid",
 				"Value: ::1:3301");
 		assertThat(analysis.getAction()).contains("IPv6 addresses in brackets");
@@ -384,7 +391,7 @@ class StartupFailureTests {
 	@ParameterizedTest
 	@CsvSource({ "base64:c2hvcnQ=, 5 bytes instead of 32", "base64:a-secret!, is not Base64" })
 	void keyThatIsNotValidBase64(String key, String reason) {
-		FailureAnalysis analysis = failureOf("membership.encryption.key=" + key);
+		FailureAnalysis analysis = creationFailureOf("membership.encryption.key=" + key);
 		assertThat(analysis.getDescription()).contains("Property 'membership.encryption.key' is invalid", reason)
 			.doesNotContain(key.substring(7));
 		assertThat(analysis.getAction()).endsWith("generateSeed(32)))' | jshell -");
@@ -392,7 +399,7 @@ class StartupFailureTests {
 
 	@Test
 	void blankKeyInAKeyring() {
-		FailureAnalysis analysis = failureOf("membership.encryption.keys[0]=a-secret",
+		FailureAnalysis analysis = creationFailureOf("membership.encryption.keys[0]=a-secret",
 				"membership.encryption.keys[1]= ");
 		assertThat(analysis.getDescription()).contains("'membership.encryption.keys[1]'", "must not be blank")
 			.doesNotContain("a-secret");
@@ -400,7 +407,7 @@ class StartupFailureTests {
 
 	@Test
 	void bothKeyAndKeyring() {
-		FailureAnalysis analysis = failureOf("membership.encryption.key=a-secret",
+		FailureAnalysis analysis = creationFailureOf("membership.encryption.key=a-secret",
 				"membership.encryption.keys=another-secret");
 		assertThat(analysis.getDescription()).contains("only one of the two is allowed").doesNotContain("secret");
 		assertThat(analysis.getAction()).contains("Remove 'membership.encryption.key'");
@@ -408,20 +415,20 @@ class StartupFailureTests {
 
 	@Test
 	void acceptedCipherWithoutAKey() {
-		FailureAnalysis analysis = failureOf("membership.encryption.accept=aes-256-gcm");
+		FailureAnalysis analysis = creationFailureOf("membership.encryption.accept=aes-256-gcm");
 		assertThat(analysis.getDescription()).contains("'membership.encryption.accept'", "without a key");
 		assertThat(analysis.getAction()).contains("Set 'membership.encryption.key'");
 	}
 
 	@Test
 	void blankClusterName() {
-		FailureAnalysis analysis = failureOf("membership.cluster-name= ");
+		FailureAnalysis analysis = creationFailureOf("membership.cluster-name= ");
 		assertThat(analysis.getDescription()).contains("'membership.cluster-name'", "must have a name");
 	}
 
 	@Test
 	void blankAcceptedClusterName() {
-		FailureAnalysis analysis = failureOf("membership.accept-cluster-names=orders, ,default");
+		FailureAnalysis analysis = creationFailureOf("membership.accept-cluster-names=orders, ,default");
 		assertThat(analysis.getDescription()).contains("Property 'membership.accept-cluster-names[1]' is invalid",
 				"must have a name");
 		assertThat(analysis.getAction()).contains("'default' if it has no name");
@@ -429,14 +436,14 @@ class StartupFailureTests {
 
 	@Test
 	void acceptedClusterNameWithAnUnresolvedPlaceholder() {
-		FailureAnalysis analysis = failureOf("membership.accept-cluster-names=${NO_SUCH_NAME}");
+		FailureAnalysis analysis = creationFailureOf("membership.accept-cluster-names=${NO_SUCH_NAME}");
 		assertThat(analysis.getDescription()).contains("'membership.accept-cluster-names'",
 				"The placeholder could not be resolved, and the literal placeholder text");
 	}
 
 	@Test
 	void malformedAllowedNetwork() {
-		FailureAnalysis analysis = failureOf("membership.allowed-networks=fd00::/8,10.0.0.0/40");
+		FailureAnalysis analysis = creationFailureOf("membership.allowed-networks=fd00::/8,10.0.0.0/40");
 		assertThat(analysis.getDescription()).contains("Property 'membership.allowed-networks[1]' is invalid",
 				"Value: 10.0.0.0/40", "is not a network");
 		assertThat(analysis.getAction()).contains("10.0.0.0/8", "fd00::/8", "remove 'membership.allowed-networks'");
@@ -444,7 +451,7 @@ class StartupFailureTests {
 
 	@Test
 	void allowedNetworkWithHostBitsSet() {
-		FailureAnalysis analysis = failureOf("membership.allowed-networks=10.1.2.3/8");
+		FailureAnalysis analysis = creationFailureOf("membership.allowed-networks=10.1.2.3/8");
 		assertThat(analysis.getDescription()).contains("Property 'membership.allowed-networks[0]' is invalid",
 				"'10.0.0.0/8'", "'10.1.2.3/32'");
 	}
@@ -473,6 +480,12 @@ class StartupFailureTests {
 				assertThat(analysis.getDescription()).contains("'membership.payload'", "java.lang.Object");
 				assertThat(analysis.getAction()).contains("MembershipPayloadCustomizer");
 			});
+	}
+
+	/** Analyzes a failure that occurs before the node starts, without a context. */
+	private static FailureAnalysis creationFailureOf(String... properties) {
+		Environment environment = UnstartedNodes.environment(properties);
+		return analyze(catchThrowable(() -> UnstartedNodes.create(environment)), environment);
 	}
 
 	private FailureAnalysis failureOf(String... properties) {

@@ -2,10 +2,8 @@ package io.membership.spring.boot.autoconfigure;
 
 import java.io.IOException;
 import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.function.ToIntFunction;
 
@@ -13,6 +11,9 @@ import io.grpc.netty.NettyServerBuilder;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipTransport;
+import io.membership.net.Platform;
+import io.membership.testsupport.LoopbackPlatform;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,13 +44,14 @@ class TcpPortConflictTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withInitializer((context) -> this.environment = context.getEnvironment())
+		.withBean(Platform.class, () -> LoopbackPlatform.INSTANCE)
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class))
 		.withPropertyValues(LoopbackCluster.properties());
 
 	@Test
 	@Tag("slow")
-	void grpcServerThatStartsSlowlyGetsThePort() throws IOException {
-		int port = freePort();
+	void grpcServerThatStartsSlowlyGetsThePort() {
+		int port = ServerPorts.free();
 		withGrpc(this.runner.withPropertyValues("membership.port=" + port), (context) -> {
 			// A node always waits one second before it binds its TCP port. Wait longer
 			// than that
@@ -63,17 +65,17 @@ class TcpPortConflictTests {
 	}
 
 	@Test
-	void nodeBindsThePortAfterStartupIfNoServerTookIt() throws IOException {
-		int port = freePort();
+	void nodeBindsThePortAfterStartupIfNoServerTookIt() {
+		int port = ServerPorts.free();
 		this.runner.withPropertyValues("membership.port=" + port)
 			.run((context) -> await()
 				.untilAsserted(() -> assertThat(context.getBean(Membership.class).boundTcpPort()).hasValue(port)));
 	}
 
 	@Test
-	void nodeThatNeedsTcpJoinsDuringStartup() throws IOException {
+	void nodeThatNeedsTcpJoinsDuringStartup() {
 		try (Membership seed = LoopbackCluster.builder().transport(MembershipTransport.TCP).start()) {
-			ApplicationContextRunner joining = this.runner.withPropertyValues("membership.port=" + freePort(),
+			ApplicationContextRunner joining = this.runner.withPropertyValues("membership.port=" + ServerPorts.free(),
 					"membership.seeds=" + seed.myself().uri());
 			withGrpc(joining, (context) -> {
 				LoopbackCluster.awaitStatus(context.getBean(Membership.class), seed.myself().uri(), MemberStatus.ALIVE);
@@ -141,19 +143,6 @@ class TcpPortConflictTests {
 			context.getBeanFactory()
 				.registerSingleton("grpc", new GrpcServerLifecycle(factory, Duration.ZERO, context));
 		});
-	}
-
-	/** Returns a port that is free for TCP and UDP. */
-	private static int freePort() throws IOException {
-		while (true) {
-			try (ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-					DatagramSocket udp = new DatagramSocket(tcp.getLocalSocketAddress())) {
-				return udp.getLocalPort();
-			}
-			catch (BindException ex) {
-				// Another test is using the UDP port, so try the next port
-			}
-		}
 	}
 
 }

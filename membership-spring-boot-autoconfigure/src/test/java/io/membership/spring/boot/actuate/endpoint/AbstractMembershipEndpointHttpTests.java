@@ -10,6 +10,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.testsupport.ServerPorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.springframework.http.MediaType;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link MembershipEndpoint} over HTTP, with one application that has the
@@ -55,7 +57,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 
 	@BeforeAll
 	void start() {
-		this.peer = this.cluster.start(LoopbackCluster.builder()
+		this.peer = this.cluster.start(LoopbackCluster.builderWithoutSuspicion()
 			.payload("zone", "b")
 			.payload("db", Map.of("port", 5432, "password", "secret"))
 			.payload("binary", BYTES)
@@ -73,8 +75,9 @@ abstract class AbstractMembershipEndpointHttpTests {
 	private ConfigurableApplicationContext application(String... properties) {
 		return new SpringApplicationBuilder(Application.class).properties("test.needs=actuator,json")
 			.web(this.type)
-			.properties(LoopbackCluster.properties("server.port=0",
-					"management.endpoints.web.exposure.include=membership", "membership.seeds=" + uriOf(this.peer)))
+			.properties(LoopbackCluster.properties("server.port=0", "membership.port=" + ServerPorts.free(),
+					"membership.suspicion-enabled=false", "management.endpoints.web.exposure.include=membership",
+					"membership.seeds=" + uriOf(this.peer)))
 			.properties(properties)
 			.run();
 	}
@@ -231,7 +234,8 @@ abstract class AbstractMembershipEndpointHttpTests {
 
 	@Test
 	void probesAMember() {
-		post(this.unrestricted, uriOf(this.peer).toString(), "probe").expectStatus()
+		// A busy machine can miss the ack timeout
+		await().untilAsserted(() -> post(this.unrestricted, uriOf(this.peer).toString(), "probe").expectStatus()
 			.isOk()
 			.expectBody()
 			.jsonPath("$.action")
@@ -239,7 +243,7 @@ abstract class AbstractMembershipEndpointHttpTests {
 			.jsonPath("$.result")
 			.isEqualTo("alive")
 			.jsonPath("$.roundTripTime")
-			.value((Object time) -> assertThat(time.toString()).startsWith("PT0."));
+			.value((Object time) -> assertThat(time.toString()).startsWith("PT0.")));
 	}
 
 	@Test

@@ -23,6 +23,7 @@ import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.WorkStatus;
 import io.membership.spring.boot.history.MembershipHistory;
+import io.membership.testsupport.ServerPorts;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import org.awaitility.core.ConditionFactory;
@@ -598,8 +599,8 @@ class DashboardBrowserTests {
 	void showsRealFailureAndReconnectsAfterRestart() {
 		try (LoopbackCluster real = new LoopbackCluster()) {
 			Membership peer = real.start();
-			ConfigurableApplicationContext node = realNode(0, peer.myself().uri());
-			int port = Integer.parseInt(node.getEnvironment().getProperty("local.server.port"));
+			int port = ServerPorts.free();
+			ConfigurableApplicationContext node = realNode(port, peer.myself().uri());
 			this.browser.driver().get("http://localhost:" + port + "/membership");
 			MemberUri uri = peer.myself().uri();
 			await().until(() -> texts("tbody .uri button").contains(uri.toString()));

@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
@@ -18,6 +17,7 @@ import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.discovery.internal.cache.LoadBalancerCacheEvictor;
 import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.EjectedInstanceTracker;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.testsupport.ServerPorts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +56,7 @@ class UnreachableInstanceTests {
 
 	private HttpServer server;
 
-	private int closedPort;
+	private final int closedPort = ServerPorts.free();
 
 	private Membership seed;
 
@@ -68,9 +68,6 @@ class UnreachableInstanceTests {
 			exchange.close();
 		});
 		this.server.start();
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			this.closedPort = socket.getLocalPort();
-		}
 		this.seed = service(this.server.getAddress().getPort());
 		service(this.closedPort);
 	}

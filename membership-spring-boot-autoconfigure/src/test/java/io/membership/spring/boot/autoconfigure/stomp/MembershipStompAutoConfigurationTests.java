@@ -79,8 +79,8 @@ class MembershipStompAutoConfigurationTests {
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipStompAutoConfiguration.class))
 		.withPropertyValues("spring.application.name=shop", "membership.stomp.enabled=true", "membership.port=0",
-				"membership.address=127.0.0.1", "membership.advertise.host=127.0.0.1",
-				"membership.messages.allow-unprotected=true");
+				"membership.cluster-name=" + LoopbackCluster.NAME, "membership.address=127.0.0.1",
+				"membership.advertise.host=127.0.0.1", "membership.messages.allow-unprotected=true");
 
 	private final WebApplicationContextRunner runner = this.withoutBroker.withUserConfiguration(Broker.class);
 

@@ -87,6 +87,7 @@ final class LoopbackHttpService implements AutoCloseable {
 		server.start();
 		this.servers.add(server);
 		this.nodes.add(this.cluster.start(Membership.builder()
+			.clusterName(LoopbackCluster.NAME)
 			.bindAddress("127.0.0.1")
 			.advertisedHost("127.0.0.1")
 			.port(0)
@@ -105,6 +106,7 @@ final class LoopbackHttpService implements AutoCloseable {
 		ConfigurableApplicationContext application = new SpringApplicationBuilder(Shop.class)
 			.web(WebApplicationType.NONE)
 			.properties("membership.address=127.0.0.1", "membership.port=0",
+					"membership.cluster-name=" + LoopbackCluster.NAME,
 					"membership.seeds=" + this.nodes.get(0).myself().uri())
 			.properties(properties)
 			.run();
