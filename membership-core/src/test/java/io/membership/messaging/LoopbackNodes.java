@@ -13,6 +13,7 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.Messages;
+import io.membership.testsupport.LoopbackPlatform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,6 +27,7 @@ final class LoopbackNodes implements AutoCloseable {
 
 	static MembershipBuilder builder() {
 		return Membership.builder()
+			.platform(LoopbackPlatform.INSTANCE)
 			.bindAddress("127.0.0.1")
 			.advertisedHost("127.0.0.1")
 			.port(0)

@@ -15,6 +15,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 import io.membership.Membership;
+import io.membership.MembershipOptions;
 import io.membership.PublishedEventListener;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
@@ -113,7 +114,7 @@ class RollingRefreshCoordinatorTests {
 	}
 
 	private Membership startNode() {
-		return this.cluster.start(Membership.builder().bindAddress("127.0.0.1").advertisedHost("127.0.0.1").port(0));
+		return this.cluster.start(LoopbackCluster.builder().options(MembershipOptions.DEFAULTS));
 	}
 
 	private ContextRefresher refresher(int number, ConfigurableApplicationContext context) {

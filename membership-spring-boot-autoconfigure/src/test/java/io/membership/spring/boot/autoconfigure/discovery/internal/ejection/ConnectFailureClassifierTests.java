@@ -5,6 +5,7 @@ import java.net.BindException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Proxy;
 import java.net.ServerSocket;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.membership.testsupport.ServerPorts;
 import io.netty.channel.ChannelOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,10 +129,9 @@ class ConnectFailureClassifierTests {
 	}
 
 	private static Throwable refusal(int timeoutMillis) throws IOException {
-		ServerSocket closed = listen(1);
-		closed.close();
+		InetSocketAddress closed = new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerPorts.free());
 		try (Socket socket = new Socket()) {
-			return catchThrowable(() -> socket.connect(closed.getLocalSocketAddress(), timeoutMillis));
+			return catchThrowable(() -> socket.connect(closed, timeoutMillis));
 		}
 	}
 
