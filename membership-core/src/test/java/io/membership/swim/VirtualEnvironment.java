@@ -83,6 +83,8 @@ public final class VirtualEnvironment implements ProtocolEnvironment {
 
 	private boolean usesIpv6;
 
+	private boolean ownNameHasForeignAddress;
+
 	private Duration clockAhead = Duration.ZERO;
 
 	private Duration connectionDelay = Duration.ZERO;
@@ -214,6 +216,16 @@ public final class VirtualEnvironment implements ProtocolEnvironment {
 	@Override
 	public void confirmAddress(MemberUri member) {
 		this.confirmedAddresses.add(member);
+	}
+
+	/** Makes this node's host name resolve to an address of another host too. */
+	public void shareOwnName() {
+		this.ownNameHasForeignAddress = true;
+	}
+
+	@Override
+	public boolean ownNameHasForeignAddress() {
+		return this.ownNameHasForeignAddress;
 	}
 
 	/** Sets the seed nodes that subsequent lookups find. */
