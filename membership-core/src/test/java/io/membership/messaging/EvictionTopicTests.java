@@ -1,7 +1,12 @@
 package io.membership.messaging;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -31,10 +36,11 @@ import static io.membership.swim.SwimTestData.rumor;
 import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Tests when {@link EvictionTopic} is announced, and which members it names as receivers.
- * The service is never started.
+ * Tests {@link EvictionTopic} without connections: when it is announced, and which
+ * members it names as receivers.
  */
 class EvictionTopicTests {
 
@@ -152,6 +158,29 @@ class EvictionTopicTests {
 		addMember(MemberStatus.ALIVE, topics(EvictionTopic.FILTER | ReceiverDirectory.filterOf("news")),
 				Capability.GOSSIP);
 		assertThat(new ReceiverDirectory(this.members).refusal(uri(2), "orders")).isNull();
+	}
+
+	@Test
+	void requestFailsIfTheMessageThreadCannotStart() {
+		addMember(MemberStatus.ALIVE, ONLY_EVICTIONS, Capability.GOSSIP);
+		Platform withoutThreads = proxy(Platform.class, (proxy, method, arguments) -> {
+			if (method.getName().equals("createProtocolThread")) {
+				throw new IllegalStateException("Too many open files");
+			}
+			return method.invoke(Platform.REAL, arguments);
+		});
+		MessageService started = new MessageService(withoutThreads, this.node, this.members, true);
+		started.start(proxy(MessageNetwork.class, (proxy, method, arguments) -> fail("The network is used")),
+				(error) -> fail(error));
+		List<byte[]> replies = new ArrayList<>();
+
+		started.evictionTopic().request(uri(2), new byte[1], Duration.ofSeconds(1), replies::add);
+
+		assertThat(replies).hasSize(1).containsOnlyNulls();
+	}
+
+	private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+		return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, handler));
 	}
 
 	private void addMember(MemberStatus status, Payload payload, Capability capability) {

@@ -3,8 +3,10 @@ package io.membership.swim.gossip;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 
+import io.membership.EncryptionKey;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
@@ -17,6 +19,9 @@ import io.membership.swim.ProtocolFixture;
 import io.membership.swim.VirtualEnvironment;
 import io.membership.swim.state.SendResult;
 import io.membership.test.ManualClock;
+import io.membership.wire.encryption.PacketCipher;
+import io.membership.wire.encryption.PacketCipherContext;
+import io.membership.wire.encryption.SenderReplayCache;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,8 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests to which process {@link DuplicateUriDetector} attributes a URI that two of them
- * use. A node with a contested URI owns no keys, and one whose URI is taken is out of
- * service.
+ * use. A node with a contested URI owns no keys.
  */
 class ContestedUriTests {
 
@@ -116,6 +120,21 @@ class ContestedUriTests {
 		assertThat(this.detector.mustWithholdFrom(uri(2))).isFalse();
 	}
 
+	/** A recorded ping of this node's predecessor must not take it out of service. */
+	@ParameterizedTest(name = "sent {0} microseconds after the start, incarnation {1}")
+	@CsvSource({ "0, 5, false", "1, 5, true", "0, 6, true" })
+	void authenticatedPingCountsOnlyIfItCannotBeAReplay(long sentAfterStart, long incarnation, boolean isConflict) {
+		this.environment
+			.setEncryption(PacketCipher.aes256Gcm(List.of(EncryptionKey.ofBytes(new byte[EncryptionKey.LENGTH])),
+					new PacketCipherContext("default", () -> SELF, new Random(1), new SenderReplayCache())));
+		ProbeData data = ProbeData.of(SELF, SELF, this.environment.nowMicros() + sentAfterStart);
+		for (int i = 0; i < DuplicateUriDetector.REQUIRED_OBSERVATIONS; i++) {
+			advance(1);
+			this.detector.inspect(new Message.Ping(SELF, data, List.of(otherProcess(incarnation))));
+		}
+		assertThat(this.detector.hasDuplicate()).isEqualTo(isConflict);
+	}
+
 	// A seed registry
 
 	@ParameterizedTest
@@ -180,6 +199,13 @@ class ContestedUriTests {
 		advance(90);
 		this.detector.inspect(ping(INCARNATION));
 		assertThat(pingsWithin(60)).isEqualTo(20);
+	}
+
+	@Test
+	void pingOfASharedNameGoesToAllItsAddresses() {
+		startWithSharedName();
+		advance(3);
+		assertThat(this.environment.recheckedAddresses()).containsExactly(SELF);
 	}
 
 	@Test

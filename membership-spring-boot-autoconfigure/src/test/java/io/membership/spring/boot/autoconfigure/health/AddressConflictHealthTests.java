@@ -27,8 +27,8 @@ class AddressConflictHealthTests {
 			String status) {
 		MembershipFacade node = mock();
 		given(node.options()).willReturn(MembershipOptions.DEFAULTS);
-		given(node.myself()).willReturn(
-				new Member(MemberUri.of("app", 3301), MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null));
+		given(node.myself()).willReturn(new Member(MemberUri.of("app", 3301), MemberStatus.ALIVE, 1, Map.of(),
+				Instant.EPOCH, null, null, null));
 		given(node.state()).willReturn(new MembershipState(true, null, Duration.ZERO, null, 0, 0, 0, true, 0,
 				isIsolated ? Duration.ofSeconds(10) : null));
 		given(node.isUriContested()).willReturn(isContested);

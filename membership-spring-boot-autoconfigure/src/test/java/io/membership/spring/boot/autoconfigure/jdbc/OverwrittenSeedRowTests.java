@@ -22,8 +22,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.spy;
 
 /**
- * Tests that {@link JdbcSeedProvider} reports each write of another process once. A second
- * report is an address conflict, during which a node that is alone owns no keys.
+ * Tests that {@link JdbcSeedProvider} reports each write of another process once. A
+ * second report is an address conflict, during which a node that is alone owns no keys.
  */
 class OverwrittenSeedRowTests {
 
