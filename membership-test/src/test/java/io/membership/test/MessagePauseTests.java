@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 import io.membership.MemberStatus;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MessageFailure;
 import io.membership.Messages;
@@ -123,6 +125,35 @@ class MessagePauseTests {
 		assertThat(publisher.messages().statistics().outgoingQueueBytes()).isZero();
 		publisher.leave();
 		assertThat(publisher.messages().statistics().failures()).isEmpty();
+	}
+
+	@Test
+	void firstMessageToADeadReceiverIsKeptUntilTenSecondsAfterItsDeath() {
+		this.cluster.host(this.receiver).unplug();
+		this.receiver.crash();
+		awaitDeathOfReceiver();
+		this.cluster.run(7);
+
+		this.sender.messages().publish("news", new byte[100]);
+
+		this.cluster.run(2);
+		assertThat(this.sender.messages().statistics().outgoingQueueBytes()).isPositive();
+		this.cluster.run(3);
+		assertThat(this.sender.messages().statistics().outgoingQueueBytes()).isZero();
+	}
+
+	@Test
+	void nothingIsKeptForAReceiverWhosePortIsClosed() {
+		this.receiver.crash();
+		awaitDeathOfReceiver();
+		this.sender.messages().publish("news", new byte[100]);
+		assertThat(this.sender.messages().statistics().outgoingQueueBytes()).isZero();
+	}
+
+	private void awaitDeathOfReceiver() {
+		MemberUri uri = MessageCluster.uri(this.receiver);
+		BooleanSupplier isDead = () -> this.sender.member(uri).orElseThrow().status() == MemberStatus.DEAD;
+		assertThat(this.cluster.network().runUntil(isDead, Duration.ofSeconds(30))).isTrue();
 	}
 
 	private void resume(Membership node) {
