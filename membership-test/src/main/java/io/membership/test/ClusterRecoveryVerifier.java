@@ -56,6 +56,13 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	 */
 	private static final double DEFAULT_IDLE_BYTES = 131;
 
+	/**
+	 * The fewest protocol periods between two rounds of pings to the missing seeds, while
+	 * one of them is a Tarantool node. The backoff then ends at three periods, and jitter
+	 * shortens it by up to half.
+	 */
+	private static final double MIN_TARANTOOL_SEED_RETRY_PERIODS = 1.5;
+
 	private final FaultScenarioCluster cluster;
 
 	private double idleBytesPerPeriod = DEFAULT_IDLE_BYTES;
@@ -63,6 +70,8 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	private long packets;
 
 	private long bytes;
+
+	private int largestPingBytes;
 
 	ClusterRecoveryVerifier(FaultScenarioCluster cluster) {
 		this.cluster = cluster;
@@ -72,6 +81,9 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	public void sent(MessageType type, int length) {
 		this.packets++;
 		this.bytes += length + Link.HEADERS;
+		if (type == MessageType.PING) {
+			this.largestPingBytes = Math.max(this.largestPingBytes, length + Link.HEADERS);
+		}
 	}
 
 	/**
@@ -106,6 +118,12 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 			stable = stable.plus(CHECK_INTERVAL);
 		}
 		this.cluster.log("converged after " + took);
+		// Agreement skips the nodes that report that they do not run
+		for (FaultScenarioNode node : this.cluster.running()) {
+			if (!node.membership().state().running()) {
+				throw this.cluster.failure(node + " has stopped, although the scenario did not stop it");
+			}
+		}
 		Duration measurementTime = slowest.protocolPeriod().multipliedBy(MEASURED_PERIODS);
 		this.cluster.checkers().forEach(GuaranteeChecker::awaitIdle);
 		// Allow a second measurement, because the last updates may still be spreading
@@ -217,6 +235,7 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 	private boolean isIdle(Duration measurementTime) {
 		this.packets = 0;
 		this.bytes = 0;
+		this.largestPingBytes = 0;
 		this.cluster.run(measurementTime);
 		double memberPeriods = this.cluster.running()
 			.stream()
@@ -228,8 +247,9 @@ final class ClusterRecoveryVerifier implements MembershipObserver {
 		this.idleBytesPerPeriod = Math.max(DEFAULT_IDLE_BYTES, bytesPerPeriod);
 		this.cluster
 			.log("%.1f packets and %.0f bytes per member and period".formatted(packetsPerPeriod, bytesPerPeriod));
-		return !usesAntiEntropy()
-				|| (packetsPerPeriod <= MAX_IDLE_PACKETS && bytesPerPeriod <= MAX_IDLE_BYTES + largestPayload());
+		double seedPings = this.cluster.missingSeedsIfOneWasTarantool() / MIN_TARANTOOL_SEED_RETRY_PERIODS;
+		return !usesAntiEntropy() || (packetsPerPeriod <= MAX_IDLE_PACKETS + seedPings
+				&& bytesPerPeriod <= MAX_IDLE_BYTES + largestPayload() + seedPings * this.largestPingBytes);
 	}
 
 	/**

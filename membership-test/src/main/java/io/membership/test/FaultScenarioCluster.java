@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,6 +76,9 @@ final class FaultScenarioCluster implements AutoCloseable {
 	private final List<FaultScenarioNode> stopped = new ArrayList<>();
 
 	private final List<Membership> started = new ArrayList<>();
+
+	/** The process that started last under each URI. */
+	private final Map<String, FaultScenarioNode> lastStarted = new HashMap<>();
 
 	private final ClusterRecoveryVerifier recovery = new ClusterRecoveryVerifier(this);
 
@@ -223,6 +227,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	private void start(FaultScenarioNode node) {
 		node.start(now());
+		this.lastStarted.put(node.uri().toString(), node);
 		this.checkers.forEach((checker) -> checker.onStarted(node));
 	}
 
@@ -280,6 +285,10 @@ final class FaultScenarioCluster implements AutoCloseable {
 		return this.scenario.faults().stream().anyMatch((fault) -> fault.kind() == kind);
 	}
 
+	boolean startsWithFault(InjectedFault.Kind kind) {
+		return this.scenario.faults().stream().limit(1).anyMatch((fault) -> fault.kind() == kind);
+	}
+
 	List<GuaranteeChecker> checkers() {
 		return this.checkers;
 	}
@@ -322,6 +331,20 @@ final class FaultScenarioCluster implements AutoCloseable {
 	 */
 	boolean hasSeedOtherThan(FaultScenarioNode node) {
 		return this.running.stream().anyMatch((other) -> other != node && isSeed(other));
+	}
+
+	/**
+	 * Returns the number of listed seeds at which no process runs, or 0 unless the last
+	 * process at one of them used only Tarantool's protocol.
+	 */
+	int missingSeedsIfOneWasTarantool() {
+		List<String> missing = Stream.of(seeds())
+			.filter((seed) -> this.running.stream().noneMatch((node) -> node.uri().toString().equals(seed)))
+			.toList();
+		boolean wasTarantool = this.lastStarted.entrySet()
+			.stream()
+			.anyMatch((last) -> missing.contains(last.getKey()) && last.getValue().options().extensions().isEmpty());
+		return wasTarantool ? missing.size() : 0;
 	}
 
 	private boolean sharesNameAcrossHosts(FaultScenarioNode node) {
@@ -485,7 +508,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 	/** Temporarily runs a second process that advertises the URI of a random member. */
 	void runDuplicateUri(SplittableRandom random) {
 		FaultScenarioNode node = sample(this.running, 1, random).get(0);
-		VirtualHost host = this.network.host(nextHost());
+		String address = nextHost();
+		VirtualHost host = this.network.host(address);
 		host.useDeterministicListeners();
 		Membership duplicate = Membership.builder()
 			.platform(host)
@@ -500,6 +524,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 		Duration length = randomDuration(60_000, random);
 		this.reachability.impair(node, now().plus(length));
 		run(length);
+		boolean isSeed = List.of(seeds()).contains(address + ":" + node.uri().port());
+		this.checkers.forEach((checker) -> checker.beforeDuplicateStops(node, duplicate, length, isSeed));
 		duplicate.crash();
 	}
 

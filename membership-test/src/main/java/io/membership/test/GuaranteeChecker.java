@@ -22,6 +22,14 @@ interface GuaranteeChecker {
 	default void attachDuplicate(FaultScenarioNode original, Membership duplicate) {
 	}
 
+	/**
+	 * Called before a duplicate process is killed, which has run for the given time.
+	 * @param isSeed whether the members list the duplicate's own address as a seed
+	 */
+	default void beforeDuplicateStops(FaultScenarioNode original, Membership duplicate, Duration uptime,
+			boolean isSeed) {
+	}
+
 	/** Called when a member has started, restarted or changed its URI. */
 	default void onStarted(FaultScenarioNode node) {
 	}

@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 
 import io.membership.Membership;
 import io.membership.Ownership;
-import io.membership.node.MembershipFacade;
 
 /**
  * Checks the guarantees of key ownership (docs/ownership.md). Key ownership assigns each
@@ -26,6 +25,7 @@ import io.membership.node.MembershipFacade;
  * two owners during the move.</li>
  * <li>If a minimum cluster size is set, the minority side of a partition gives up its
  * keys.</li>
+ * <li>Of two processes with one URI, only the one that the URI leads to owns keys.</li>
  * <li>A stopped node reports no owners.</li>
  * </ul>
  */
@@ -73,6 +73,15 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	 */
 	private static final int PERIODS_TO_SETTLE = 2;
 
+	/**
+	 * The number of protocol periods within which two processes with one URI know which
+	 * of them it leads to.
+	 */
+	private static final int PERIODS_TO_DETECT_DUPLICATE = 20;
+
+	/** How long a node may own no keys after a process with its URI has ended. */
+	private static final Duration DUPLICATE_QUIET_PERIOD = Duration.ofSeconds(100);
+
 	/** How long a node may search for other members after startup. */
 	private static final Duration JOIN_TIME = Duration.ofSeconds(10);
 
@@ -100,6 +109,16 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 	 */
 	private Duration longestPeriod = Duration.ZERO;
 
+	private int duplicates;
+
+	/**
+	 * The keys of the member whose URI the latest duplicate uses, before that started.
+	 */
+	private List<String> keysOfOriginal = List.of();
+
+	/** Whether a member may have been unable to tell that its URI leads to itself. */
+	private boolean mayAwaitQuietPeriod;
+
 	KeyOwnershipChecker(FaultScenarioCluster cluster) {
 		this.cluster = cluster;
 		this.outages = new OutageInjector(cluster);
@@ -112,6 +131,40 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 		withQuorum.takePart();
 		withQuorum.addListener((job) -> this.notifiedKeys.put(node, owned(node, WITH_QUORUM)));
 		node.membership().ownership(WITHOUT_QUORUM).takePart();
+	}
+
+	@Override
+	public void attachDuplicate(FaultScenarioNode original, Membership duplicate) {
+		this.duplicates++;
+		this.keysOfOriginal = owned(original, WITHOUT_QUORUM);
+		duplicate.ownership(WITHOUT_QUORUM).takePart();
+	}
+
+	/**
+	 * The duplicate runs on another host, so the URI leads to the original. The two learn
+	 * that from each other's packets, which only an earlier fault can prevent.
+	 */
+	@Override
+	public void beforeDuplicateStops(FaultScenarioNode original, Membership duplicate, Duration uptime,
+			boolean isSeed) {
+		boolean isFirstFault = this.duplicates == 1 && this.cluster.startsWithFault(InjectedFault.Kind.TWIN);
+		if (!isFirstFault || !this.cluster.isStandardSetup() || uptime
+			.compareTo(original.options().protocolPeriod().multipliedBy(PERIODS_TO_DETECT_DUPLICATE)) < 0) {
+			this.mayAwaitQuietPeriod = true;
+			return;
+		}
+		if (KEYS.stream().anyMatch(duplicate.ownership(WITHOUT_QUORUM)::isMine)) {
+			throw this.cluster.failure("Owners: a duplicate owns keys although its URI leads to " + original);
+		}
+		// The original pings its seeds, so each process receives the other's pings
+		if (isSeed) {
+			this.mayAwaitQuietPeriod = true;
+			return;
+		}
+		if (!owned(original, WITHOUT_QUORUM).containsAll(this.keysOfOriginal)) {
+			throw this.cluster.failure("Owners: " + original + " has given up keys although its URI leads to it");
+		}
+		this.cluster.log("owners: " + original + " has kept " + this.keysOfOriginal + " beside its duplicate");
 	}
 
 	/**
@@ -199,11 +252,9 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 		if (this.cluster.running().stream().map(FaultScenarioNode::membership).anyMatch(this.cluster::hasPartialList)) {
 			return;
 		}
-		if (this.cluster.hasFault(InjectedFault.Kind.TWIN)) {
-			this.cluster.running()
-				.stream()
-				.filter((node) -> node.membership().state().duplicateUri())
-				.forEach(this::restartDuplicate);
+		if (this.mayAwaitQuietPeriod) {
+			this.mayAwaitQuietPeriod = false;
+			this.cluster.run(DUPLICATE_QUIET_PERIOD);
 		}
 		exercise(random);
 		this.longestPeriod = this.cluster.slowestOptions().protocolPeriod();
@@ -214,18 +265,6 @@ final class KeyOwnershipChecker implements GuaranteeChecker {
 		if (this.cluster.running().size() > 2 && random.nextBoolean()) {
 			isolateOwner(owners(WITH_QUORUM, KEYS.get(0)).stream().limit(1).toList(), random);
 		}
-	}
-
-	/**
-	 * Restarts a node that has detected another process with its URI. If the URI may lead
-	 * to that process, the node must refuse to own keys for its quiet period.
-	 */
-	private void restartDuplicate(FaultScenarioNode node) {
-		if (((MembershipFacade) node.membership()).isUriContested() && !owned(node, WITHOUT_QUORUM).isEmpty()) {
-			throw this.cluster.failure("Owners: " + node + " owns keys although its URI may lead to another process");
-		}
-		this.cluster.leave(node);
-		this.cluster.startAgain(node, node.address());
 	}
 
 	private void stopAndRestart(FaultScenarioNode node, SplittableRandom random) {

@@ -101,6 +101,25 @@ class SwarmTests {
 		FaultScenario.parse("nodes/%s/6/tarantool/restart_tarantool:%s+0".formatted(vary(seed), seed)).run();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "nodes/1/3/owners/twin:1+0", "nodes/3/3/owners,named/twin:4+0" })
+	void onlyTheProcessThatAUriLeadsToOwnsKeys(String scenario) {
+		List<String> steps = new ArrayList<>();
+		FaultScenario.parse(scenario).run(steps::add);
+		assertThat(steps).as("the scenario reaches the check").anyMatch((step) -> step.contains("has kept [key-"));
+	}
+
+	@Test
+	void keysHaveOwnersAgainAfterADuplicateAtTheAddressOfASeed() {
+		FaultScenario.parse("nodes/105/2/owners,lifelines/twin:7+0").run();
+	}
+
+	/** The Java members retry that seed, and the renamed one, every few periods. */
+	@Test
+	void clusterIsIdleAlthoughItsTarantoolSeedHasVanished() {
+		FaultScenario.parse("nodes/30008/3/tarantool/restart_tarantool:6063+0,vanish:63242+0,rename:19879+8464").run();
+	}
+
 	/**
 	 * With the fault seed 1, the limit ends when the network is healed. With the seed 6,
 	 * the cluster must recover under a moderate limit.
