@@ -23,7 +23,14 @@ public final class ConnectionTurns {
 
 	private final ReentrantLock turn = new ReentrantLock(true);
 
-	private volatile long progressAt = System.nanoTime();
+	private final LongSupplier nanoTime;
+
+	private volatile long progressAt;
+
+	ConnectionTurns(LongSupplier nanoTime) {
+		this.nanoTime = nanoTime;
+		this.progressAt = nanoTime.getAsLong();
+	}
 
 	/** Executes statements before those of all waiting calls. */
 	public <T> T takeFirst(Statements<T> statements) throws SQLException {
@@ -36,7 +43,7 @@ public final class ConnectionTurns {
 		if (this.turn.isHeldByCurrentThread()) {
 			return takeFirst(statements);
 		}
-		long arrival = System.nanoTime();
+		long arrival = this.nanoTime.getAsLong();
 		lock(this.queue, () -> arrival + QUEUE_NANOS);
 		try {
 			lock(this.turn, () -> this.progressAt + STALL_NANOS);
@@ -49,11 +56,11 @@ public final class ConnectionTurns {
 
 	private <T> T executeAndUnlock(Statements<T> statements) throws SQLException {
 		try {
-			this.progressAt = System.nanoTime();
+			this.progressAt = this.nanoTime.getAsLong();
 			return statements.execute();
 		}
 		finally {
-			this.progressAt = System.nanoTime();
+			this.progressAt = this.nanoTime.getAsLong();
 			this.turn.unlock();
 		}
 	}
@@ -62,11 +69,11 @@ public final class ConnectionTurns {
 	 * An interrupt does not end the wait, because an interrupted job thread must still be
 	 * able to record the end of its run.
 	 */
-	private static void lock(ReentrantLock lock, LongSupplier deadline) throws SQLException {
+	private void lock(ReentrantLock lock, LongSupplier deadline) throws SQLException {
 		boolean isInterrupted = false;
 		try {
 			while (true) {
-				long left = deadline.getAsLong() - System.nanoTime();
+				long left = deadline.getAsLong() - this.nanoTime.getAsLong();
 				try {
 					if (lock.tryLock(left, TimeUnit.NANOSECONDS)) {
 						return;
@@ -76,7 +83,7 @@ public final class ConnectionTurns {
 					isInterrupted = true;
 					continue;
 				}
-				if (deadline.getAsLong() - System.nanoTime() <= 0) {
+				if (deadline.getAsLong() - this.nanoTime.getAsLong() <= 0) {
 					throw new DedicatedConnection.NotSentException(
 							"Cannot access the locks of exclusive jobs, because an earlier SQL statement on the lock "
 									+ "connection has not finished. Check whether the database is slow or unreachable");

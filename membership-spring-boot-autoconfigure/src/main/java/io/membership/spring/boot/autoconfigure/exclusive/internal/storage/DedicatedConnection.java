@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
@@ -46,7 +47,9 @@ public final class DedicatedConnection {
 	/** The SQL states of a canceled statement, a lock timeout and a conflict. */
 	private static final Pattern BUSY_STATES = Pattern.compile("57014|55P03|40...");
 
-	private final ConnectionTurns turns = new ConnectionTurns();
+	private final LongSupplier nanoTime;
+
+	private final ConnectionTurns turns;
 
 	private final DataSource pool;
 
@@ -63,8 +66,10 @@ public final class DedicatedConnection {
 
 	private @Nullable PoolBypass bypass;
 
-	DedicatedConnection(DataSource pool) {
+	DedicatedConnection(DataSource pool, LongSupplier nanoTime) {
 		this.pool = pool;
+		this.nanoTime = nanoTime;
+		this.turns = new ConnectionTurns(nanoTime);
 	}
 
 	ConnectionTurns turns() {
@@ -159,9 +164,9 @@ public final class DedicatedConnection {
 			for (int i = 0; i < values.length; i++) {
 				statement.setObject(i + 1, values[i]);
 			}
-			long sent = System.nanoTime();
+			long sent = this.nanoTime.getAsLong();
 			statement.execute();
-			checkConfirmed(System.nanoTime() - sent);
+			checkConfirmed(this.nanoTime.getAsLong() - sent);
 			if (this.overridesIsolation) {
 				statement.getMoreResults();
 			}

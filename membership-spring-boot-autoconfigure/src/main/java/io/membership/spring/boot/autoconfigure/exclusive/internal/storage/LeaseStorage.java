@@ -62,7 +62,7 @@ public final class LeaseStorage {
 
 	public LeaseStorage(DataSource dataSource, Supplier<ExclusiveSettings> settings) {
 		this.dataSource = dataSource;
-		this.connection = new DedicatedConnection(dataSource);
+		this.connection = new DedicatedConnection(dataSource, System::nanoTime);
 		this.settings = settings;
 		this.prefix = settings.get().tablePrefix();
 	}

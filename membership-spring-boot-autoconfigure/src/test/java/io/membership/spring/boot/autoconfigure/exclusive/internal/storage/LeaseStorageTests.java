@@ -1,0 +1,151 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDescription;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionRow;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tests what {@link LeaseStorage} reads and writes, on H2. */
+class LeaseStorageTests {
+
+	private static final long SESSION = 7;
+
+	private final VirtualTimeDatabase database = new VirtualTimeDatabase();
+
+	private final ScriptedDataSource source = this.database.newDataSource();
+
+	private final LeaseStorage storage = new LeaseStorage(this.source, () -> VirtualTimeDatabase.SETTINGS);
+
+	private final RunHistoryStorage history = new RunHistoryStorage(this.storage, 3);
+
+	@BeforeEach
+	void openSession() throws SQLException {
+		this.storage.prepare(null);
+		this.storage.openSession(SESSION, offering("a"));
+	}
+
+	@AfterEach
+	void close() {
+		this.storage.close();
+		this.database.close();
+	}
+
+	@Test
+	void readOfAllTablesOmitsOnlyTheFreeLocksThatWereNotNamed() throws SQLException {
+		addLocks("held", "named", "free");
+		this.database.execute("UPDATE MEMBERSHIP_WORK SET SESSION_ID = 0 WHERE NAME <> 'held'");
+		assertThat(this.storage.read(Set.of("named")).locks()).containsOnlyKeys("held", "named");
+		assertThat(this.storage.read(Set.of()).locks()).containsOnlyKeys("held");
+	}
+
+	@Test
+	void readOfOneLockHasOnlyItsRowAndTheNamedJobs() throws SQLException {
+		addLocks("a", "b", "c");
+		ExclusiveTablesSnapshot read = this.storage.readLock("a", Set.of("job of a", "job of b"));
+		assertThat(read.sessions()).isEmpty();
+		assertThat(read.locks()).containsOnlyKeys("a");
+		assertThat(read.jobs()).containsOnlyKeys("job of a", "job of b");
+		assertThat(read.crons()).containsOnlyKeys("job of a", "job of b");
+	}
+
+	@Test
+	void runHistoryThatWasMissingAtAReconnectStaysUnused() throws SQLException {
+		addLocks("a");
+		this.database.execute("ALTER TABLE MEMBERSHIP_RUN RENAME TO SAVED_RUN");
+		LeaseStorage unprivileged = new LeaseStorage(this.source, () -> new ExclusiveSettings(Duration.ofSeconds(15),
+				Duration.ofSeconds(5), 3, Duration.ofSeconds(30), null, DatabaseInitializationMode.NEVER, "MEMBERSHIP_"));
+		try {
+			unprivileged.prepare(null);
+			this.database.execute("ALTER TABLE SAVED_RUN RENAME TO MEMBERSHIP_RUN");
+			unprivileged.prepare(new SQLException());
+			assertThat(unprivileged.read(Set.of()).jobs()).isEmpty();
+			assertThat(unprivileged.readLock("a", Set.of("job of a")).jobs()).isEmpty();
+		}
+		finally {
+			unprivileged.close();
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "a, false", "b, true" })
+	void renewalWritesTheOffersOnlyIfTheyHaveChanged(String offer, boolean isWritten) throws SQLException {
+		this.database.advance(1000);
+		this.storage.renew(SESSION, offering(offer), this.storage.read(Set.of()).openSession(SESSION));
+		SessionRow renewed = this.storage.read(Set.of()).openSession(SESSION);
+		assertThat(renewed.renewedAt()).isEqualTo(this.database.millis());
+		assertThat(renewed.profile().offeredLocks()).contains(offer);
+		assertThat(this.source.statements().stream().anyMatch((sql) -> sql.contains("OFFERS = ?")))
+			.isEqualTo(isWritten);
+	}
+
+	@Test
+	void insertFailsForAnyErrorButADuplicateKey() {
+		this.source.beforeNext("INSERT", ScriptedDataSource::loseConnection);
+		assertThatExceptionOfType(SQLException.class).isThrownBy(() -> addLocks("a"));
+	}
+
+	/** Earlier releases do not know that reason, and would repeat the run. */
+	@Test
+	void runBeyondItsTimeLimitIsStoredWithoutRetries() throws SQLException {
+		addLocks("a");
+		this.history.start(run(), List.of("a", 1, SESSION));
+		this.history.finish(run().finish(RunOutcome.TIME_LIMIT, 2, false), null);
+		assertThat(this.database.number("SELECT RETRIES_LEFT FROM MEMBERSHIP_RUN")).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void outcomeAndReleaseAreOneStatementOnPostgreSql(boolean releases) throws SQLException {
+		StubDriver driver = new StubDriver("PostgreSQL");
+		LeaseStorage postgreSql = new LeaseStorage(driver, () -> VirtualTimeDatabase.SETTINGS);
+		try {
+			postgreSql.prepare(null);
+			driver.connection(0).statements().clear();
+			new RunHistoryStorage(postgreSql, 3).finish(run().finish(RunOutcome.COMPLETED, 2, false),
+					releases ? List.of("a", 1, SESSION) : null);
+			assertThat(driver.connection(0).statements()).singleElement()
+				.matches((sql) -> sql.contains("SET ENDED") && sql.contains("SET SESSION_ID = 0") == releases);
+		}
+		finally {
+			postgreSql.close();
+		}
+	}
+
+	private void addLocks(String... names) throws SQLException {
+		for (String name : names) {
+			this.storage.acquire(name, null, new LockRow(1, SESSION, 0, "new"));
+			this.history.addJob("job of " + name, name, new JobDescription(name, null, null), 1);
+			this.history.addCronRow("job of " + name, name);
+		}
+	}
+
+	private static SessionProfile offering(String lockName) {
+		return new SessionProfile("a:1", 0, Set.of(lockName), Set.of(), null);
+	}
+
+	private static RunRecord run() {
+		return new RunRecord("job of a", 1, RunTrigger.first(1, RunTrigger.SCHEDULE, 0, InterruptedRunPolicy.DEFAULT),
+				"a:1", 1, 1, false, 0, null);
+	}
+
+}
