@@ -36,7 +36,6 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.time.Monotonic
 import io.membership.spring.boot.exclusive.WorkStatus;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -206,7 +205,6 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void hangingRenewalIsAnnouncedToTheCluster() throws Exception {
 		this.first.heartbeat();
 		FutureTask<Boolean> heartbeat = new FutureTask<>(this.first::heartbeat);
@@ -224,7 +222,6 @@ class LeaseElectionTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void slowRenewalIsNotAnnouncedDuringARun() throws Exception {
 		this.first.heartbeat();
 		HeldLease run = this.first.lock.beginRun(() -> true, (held) -> held);
