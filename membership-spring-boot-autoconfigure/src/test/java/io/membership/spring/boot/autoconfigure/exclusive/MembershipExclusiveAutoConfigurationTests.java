@@ -1,6 +1,5 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +19,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.Jd
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.AbstractTaskRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.StubDriver;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
@@ -358,7 +358,6 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void recoveryRunsOnOneInstanceAndFailsOverIfThatInstanceEnds() {
 		List<Long> failed = new CopyOnWriteArrayList<>();
 		List<Long> recovered = new CopyOnWriteArrayList<>();
@@ -417,9 +416,8 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void unsupportedSetupFailsStartup() throws SQLException {
-		DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
-		Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName()).thenReturn("Oracle");
+	void unsupportedSetupFailsStartup() {
+		DataSource oracle = new StubDriver("Oracle");
 		ApplicationContextRunner paying = this.withoutDataSource.withBean(Payouts.class);
 
 		assertStartupFails(paying, "no DataSource");

@@ -9,7 +9,6 @@ import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.Lease;
 import io.membership.spring.boot.exclusive.LeaseLostException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +52,6 @@ class HangingRunTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runOfAFrequentCallerIsReported() {
 		Instance only = new Instance(FrequentCaller.class, "membership.exclusive.overdue-after=1s");
 		only.step = this.release::join;

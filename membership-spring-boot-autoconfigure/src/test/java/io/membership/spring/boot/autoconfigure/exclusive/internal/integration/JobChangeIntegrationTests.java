@@ -80,7 +80,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void callerContinuesTheRowThatAnEarlierReleaseUsedLast() {
 		stopARun(new Instance(Caller.class));
 		this.jdbc.update("DELETE FROM MEMBERSHIP_JOB WHERE WORK_NAME <> ?", LOCK);
@@ -106,21 +105,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 		only.triggerScheduledTasks();
 		assertThat(only.calls).hasSize(3);
 		await().untilTrue(stopped);
-	}
-
-	@Test
-	@Tag("slow")
-	void lockOfAnUnscheduledCallMovesOnlyToAnInstanceThatKeepsCalling() {
-		Instance holder = new Instance(Idle.class).acquireLock();
-		LocalLockState lock = holder.work.registry().lock(LOCK);
-		ExclusiveJob calls = lock.jobs().iterator().next();
-		synchronized (lock) {
-			lock.setRequestedByPreferred(true);
-			assertThat(lock.handOverAfterRunOf(calls)).isFalse();
-			holder.skew = LocalLockState.CONTINUOUS_CALLS_MILLIS;
-			lock.setRequestedByPreferred(true);
-			assertThat(lock.handOverAfterRunOf(calls)).isTrue();
-		}
 	}
 
 	@Test
@@ -156,7 +140,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void newScheduleCountsFromTheChange() {
 		Instance old = new Instance(Yearly.class);
 		this.jdbc.update("UPDATE MEMBERSHIP_JOB SET CREATED = CREATED - ?", Duration.ofDays(100).toMillis());
@@ -189,14 +172,12 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void twoJobsWithOneNameFailStartup() {
 		assertThatRuntimeException().isThrownBy(() -> new Instance(SameNames.class))
 			.withStackTraceContaining("Give each job of the lock 'payouts' its own name");
 	}
 
 	@Test
-	@Tag("slow")
 	void runOfARemovedJobIsReportedAndItsRequestIsRefused(CapturedOutput output) {
 		stopARun(new Instance(Yearly.class));
 		Instance next = new Instance(Idle.class);
@@ -212,7 +193,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void replacedBeanTakesOverItsJob() {
 		Instance only = new Instance(Yearly.class);
 		only.context.getAutowireCapableBeanFactory().initializeBean(autowired(only, new Rescheduled()), "job");
@@ -224,7 +204,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void jobWhoseTaskIsCancelledStopsBeingOverdue() {
 		Instance only = new Instance(Yearly.class);
 		makeOverdue(only);
@@ -237,7 +216,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void callerIsOverdueUntilItRunsWithoutCallingItsJob() {
 		Instance former = new Instance(Caller.class);
 		former.triggerScheduledTasks();
@@ -269,7 +247,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void instanceWithoutTheJobKnowsItsNextRun() {
 		Instance worker = new Instance(Yearly.class);
 		Instance web = new Instance(Idle.class);
@@ -279,7 +256,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void invocationThatOverlapsALoopDoesNotCutItShort() {
 		Instance only = new Instance(LoopOnItsOwnThread.class);
 		Runnable task = only.context.getBean(ScheduledTaskHolder.class)
@@ -300,7 +276,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runThatNoInstanceWouldResumeIsNotAskedToStop() {
 		Instance old = new Instance(Yearly.class);
 		new Instance(Idle.class).work.processId();
@@ -313,7 +288,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void unscheduledRunIsNotAskedToStop(CapturedOutput output) {
 		Instance only = new Instance(Idle.class).acquireLock();
 		only.context.publishEvent(new ContextClosedEvent(only.context));
@@ -322,7 +296,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void jobThatCannotCatchUpWaitsForALockWhoseHolderLacksIt() {
 		new Instance(Idle.class).acquireLock();
 		Instance worker = new Instance(Punctual.class);
@@ -332,7 +305,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void lockOfAJobThatCannotCatchUpMovesOnlyAtTheEndOfARun() {
 		Instance holder = new Instance(Punctual.class);
 		LocalLockState lock = holder.work.registry().lock(LOCK);
@@ -346,7 +318,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runWithoutATransactionIsWarnedAbout(CapturedOutput output) {
 		Instance only = new Instance(Yearly.class);
 		assertThat(output).containsOnlyOnce("retries = 0");

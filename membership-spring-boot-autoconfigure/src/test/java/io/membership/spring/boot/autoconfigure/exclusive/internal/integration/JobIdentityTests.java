@@ -31,7 +31,6 @@ import static org.awaitility.Awaitility.await;
  * Tests that a trigger time runs once, whatever the shape of the code and however it
  * changes.
  */
-@Tag("slow")
 class JobIdentityTests extends AbstractJobInstanceTests {
 
 	static Stream<Arguments> versions() {
@@ -43,6 +42,7 @@ class JobIdentityTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@MethodSource("versions")
+	@Tag("slow")
 	void versionThatCallsSecondDoesNotPayAgain(Class<?> winner, Class<?> loser) {
 		Instance first = new Instance(winner);
 		first.triggerScheduledTasks();

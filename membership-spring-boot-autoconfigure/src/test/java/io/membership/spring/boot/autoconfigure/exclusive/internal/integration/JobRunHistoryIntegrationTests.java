@@ -38,7 +38,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Yearly.class, Caller.class, ProgrammaticCaller.class })
-	@Tag("slow")
 	void loopThatStopsForAShutdownIsResumedByAnInstanceThatStartsLater(Class<?> job) {
 		Instance former = new Instance(job);
 		former.step = () -> {
@@ -60,7 +59,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Yearly.class, Caller.class, ProgrammaticCaller.class })
-	@Tag("slow")
 	void triggerThatTheHolderDidNotRunIsCaughtUpAfterAHandover(Class<?> job) {
 		Instance former = new Instance(job).acquireLock();
 		Instance next = new Instance(job);
@@ -123,7 +121,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runOfAFormerHolderThatStopsOnRequestIsResumed() {
 		Instance former = new Instance(Yearly.class).acquireLock();
 		Instance next = new Instance(Yearly.class);
@@ -159,7 +156,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void failedRunIsRecordedWithoutItsMessage() {
 		Instance only = new Instance(Yearly.class);
 		only.step = () -> {
@@ -174,7 +170,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void holderWithoutASchedulerGivesTheLockToTheInstanceThatCallsTheJob() {
 		Instance web = new Instance(Idle.class).acquireLock();
 		Instance worker = new Instance(Yearly.class);
@@ -206,7 +201,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void overdueJobIsReportedUntilAnyInstanceRequestsARun(CapturedOutput output) {
 		Instance holder = new Instance(Yearly.class);
 		Instance web = new Instance(Idle.class);
@@ -245,7 +239,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void catchUpThatNoLongerReachesTheJobIsNotSubmittedAgain() {
 		Instance former = new Instance(Caller.class).acquireLock();
 		Instance next = new Instance(Caller.class);
@@ -318,7 +311,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runContinuesDuringAShutdownIfAnEarlierVersionCouldTakeOver() {
 		Instance only = new Instance(Yearly.class);
 		this.jdbc.update(
