@@ -21,6 +21,9 @@ enum LibraryVersion {
 	/** The release {@code 519949f2}, which has no time limits and no per-run locks. */
 	WITHOUT_TIME_LIMITS(loader("engines/05-519949f", "autoconfigure-519949f")),
 
+	/** The release {@code f6d0a6e1}, which has no computed lock names. */
+	WITHOUT_COMPUTED_NAMES(loader("engines/06-f6d0a6e", "autoconfigure-f6d0a6e")),
+
 	/** The latest release. */
 	RELEASED(loader("membership-core", "membership-spring-boot-autoconfigure")),
 

@@ -38,7 +38,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 
 	static Stream<Arguments> upgradesAndRollbacks() {
 		return Stream
-			.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.RELEASED)
+			.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.WITHOUT_TIME_LIMITS,
+					LibraryVersion.WITHOUT_COMPUTED_NAMES, LibraryVersion.RELEASED)
 			.flatMap((old) -> Stream.of(Arguments.of(old, LibraryVersion.CURRENT),
 					Arguments.of(LibraryVersion.CURRENT, old)));
 	}
@@ -74,6 +75,7 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 
 	@ParameterizedTest
 	@CsvSource({ "RELEASED, CURRENT, @yearly", "RELEASED, CURRENT, @monthly", "CURRENT, RELEASED, @yearly",
+			"WITHOUT_COMPUTED_NAMES, CURRENT, @yearly", "CURRENT, WITHOUT_COMPUTED_NAMES, @yearly",
 			"WITHOUT_TIME_LIMITS, CURRENT, @yearly", "WITHOUT_TIME_LIMITS, CURRENT, @monthly",
 			"CURRENT, WITHOUT_TIME_LIMITS, @yearly" })
 	void runThatOneVersionStoppedIsResumedByTheOther(LibraryVersion first, LibraryVersion second, String cron) {
@@ -183,7 +185,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		List<Commit> commits = new CopyOnWriteArrayList<>();
 		ExclusiveJobTestApplication previous = null;
 		for (LibraryVersion version : List.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.CURRENT,
-				LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.CURRENT, LibraryVersion.RELEASED,
+				LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.CURRENT, LibraryVersion.WITHOUT_COMPUTED_NAMES,
+				LibraryVersion.CURRENT, LibraryVersion.RELEASED,
 				LibraryVersion.CURRENT, LibraryVersion.WITHOUT_RUN_HISTORY)) {
 			ExclusiveJobTestApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
 			next.withJob((version == LibraryVersion.CURRENT) ? currentJob : ScheduledJobs.Cron.class, (valid) -> {
