@@ -153,25 +153,8 @@ class JobInvariantTests extends AbstractJobProcessTests {
 			.toList();
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void runStartsOnlyFromAJobStateThatNoOtherHolderCanChange(boolean keepsLock) {
-		JobProcess first = start(keepsLock);
-		JobProcess late = start(keepsLock);
-		ExclusiveJob ofFirst = first.hourlyJob(LOCK);
-		ExclusiveJob ofLate = late.hourlyJob(LOCK);
-		assertThat(first.run(ofFirst)).isTrue();
-		first.coordinator.close();
-		if (keepsLock) {
-			late.heartbeat();
-		}
-		assertThat(late.run(ofLate)).isFalse();
-		assertThat(epoch()).isEqualTo(2);
-		assertThat(late.source.statements()).noneMatch((sql) -> sql.contains(RUN_START));
-	}
-
 	@Test
-	void runDoesNotStartFromAJobStateThatWasReadBeforeItsLease() {
+	void runStartsOnlyFromAJobStateThatNoOtherHolderCanChange() {
 		JobProcess first = start();
 		JobProcess late = start();
 		ExclusiveJob ofFirst = first.hourlyJob(LOCK);
@@ -182,6 +165,18 @@ class JobInvariantTests extends AbstractJobProcessTests {
 		// The heartbeat acquires the lock, but fails before it loads the job's state
 		late.source.beforeNext(RUN_END, ScriptedDataSource::loseConnection);
 		assertThat(late.heartbeat().registry.lock(LOCK).isHeld()).isTrue();
+		assertThat(late.run(ofLate)).isFalse();
+		assertThat(late.source.statements()).noneMatch((sql) -> sql.contains(RUN_START));
+	}
+
+	@Test
+	void jobStateThatWasReadWithAReleasedRowCountsOnlyIfTheAcquisitionReplacesThatRow() {
+		JobProcess first = startPerRun();
+		JobProcess late = startPerRun();
+		this.database.execute("INSERT INTO MEMBERSHIP_WORK VALUES ('payouts', 4, 0, 0, 'new')");
+		ExclusiveJob ofFirst = first.hourlyJob(LOCK);
+		ExclusiveJob ofLate = late.hourlyJob(LOCK);
+		assertThat(first.run(ofFirst)).isTrue();
 		assertThat(late.run(ofLate)).isFalse();
 		assertThat(late.source.statements()).noneMatch((sql) -> sql.contains(RUN_START));
 	}
