@@ -186,8 +186,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		ExclusiveJobTestApplication previous = null;
 		for (LibraryVersion version : List.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.CURRENT,
 				LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.CURRENT, LibraryVersion.WITHOUT_COMPUTED_NAMES,
-				LibraryVersion.CURRENT, LibraryVersion.RELEASED,
-				LibraryVersion.CURRENT, LibraryVersion.WITHOUT_RUN_HISTORY)) {
+				LibraryVersion.CURRENT, LibraryVersion.RELEASED, LibraryVersion.CURRENT,
+				LibraryVersion.WITHOUT_RUN_HISTORY)) {
 			ExclusiveJobTestApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
 			next.withJob((version == LibraryVersion.CURRENT) ? currentJob : ScheduledJobs.Cron.class, (valid) -> {
 				int concurrent = running.incrementAndGet();

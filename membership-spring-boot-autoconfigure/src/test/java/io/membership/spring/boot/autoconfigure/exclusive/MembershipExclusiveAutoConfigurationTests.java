@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
+import org.postgresql.PGConnection;
 import reactor.core.publisher.Mono;
 
 import org.springframework.aot.hint.RuntimeHints;
@@ -448,7 +449,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void runtimeHintsCoverTheScriptsAndTheDataSourceGetter() {
+	void runtimeHintsCoverTheScriptsAndTheReflectiveCalls() {
 		RuntimeHints hints = new RuntimeHints();
 		new ExclusiveRuntimeHints().registerHints(hints, getClass().getClassLoader());
 
@@ -456,7 +457,8 @@ class MembershipExclusiveAutoConfigurationTests {
 			.matches(RuntimeHintsPredicates.resource()
 				.forResource(SchemaScript.path(MembershipExclusiveAutoConfiguration.class, "mysql")))
 			.matches(RuntimeHintsPredicates.reflection()
-				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"));
+				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"))
+			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "cancelQuery"));
 	}
 
 	private static void assertStartupFails(ApplicationContextRunner runner, String reason) {

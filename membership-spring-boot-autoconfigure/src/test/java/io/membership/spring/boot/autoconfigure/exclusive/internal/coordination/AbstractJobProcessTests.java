@@ -73,7 +73,9 @@ abstract class AbstractJobProcessTests {
 		return keepsLock ? start() : startPerRun();
 	}
 
-	/** Returns the session that the row of {@link #LOCK} names, or 0 if it is released. */
+	/**
+	 * Returns the session that the row of {@link #LOCK} names, or 0 if it is released.
+	 */
 	long holder() {
 		return this.database.number("SELECT SESSION_ID FROM MEMBERSHIP_WORK WHERE NAME = '" + LOCK + "'");
 	}

@@ -97,15 +97,24 @@ class ConnectionUseTests extends AbstractJobProcessTests {
 	void noStatementIsExecutedUnderTheMonitorOfALockOrAJob() {
 		long[] caller = { Thread.currentThread().getId() };
 		Set<String> monitors = ConcurrentHashMap.newKeySet();
-		this.process.source.beforeEach("", () -> Stream
-			.of(ManagementFactory.getThreadMXBean().getThreadInfo(caller, true, false)[0].getLockedMonitors())
-			.forEach((monitor) -> monitors.add(monitor.getClassName())));
+		this.process.source.beforeEach("",
+				() -> Stream
+					.of(ManagementFactory.getThreadMXBean().getThreadInfo(caller, true, false)[0].getLockedMonitors())
+					.forEach((monitor) -> monitors.add(monitor.getClassName())));
 		for (String lock : List.of(LOCK, "kept")) {
 			assertThat(this.process.run(this.process.hourlyJob(lock), (lease) -> this.process.commit())).isTrue();
 		}
 		assertThat(this.process.runAndRelease("computed")).isTrue();
 		assertThat(this.process.coordinator.drain()).isDone();
 		assertThat(monitors).doesNotContain(LocalLockState.class.getName(), ExclusiveJob.class.getName());
+	}
+
+	@Test
+	void heartbeatIsRepeatedAtOnceOnlyAfterItsFirstFailure() {
+		assertThat(this.process.heartbeatAndGetDelay()).isEqualTo(1000);
+		this.process.source.beforeEach("MEMBERSHIP", ScriptedDataSource::loseConnection);
+		assertThat(this.process.heartbeatAndGetDelay()).isZero();
+		assertThat(this.process.heartbeatAndGetDelay()).isEqualTo(500);
 	}
 
 	@Test

@@ -52,13 +52,15 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class JobInvariantTests extends AbstractJobProcessTests {
 
 	@ParameterizedTest
-	@CsvSource({ "PostgreSQL, FOR SHARE", "MariaDB, LOCK IN SHARE MODE", "MySQL, LOCK IN SHARE MODE", "H2, FOR UPDATE" })
+	@CsvSource({ "PostgreSQL, FOR SHARE", "MariaDB, LOCK IN SHARE MODE", "MySQL, LOCK IN SHARE MODE",
+			"H2, FOR UPDATE" })
 	void fencedCommitHoldsASharedLockOnTheLocksRowInItsEpoch(String product, String clause) throws SQLException {
 		StubDriver driver = new StubDriver(product);
 		withStorage(driver, (storage) -> commitWithoutTheRow(storage, driver));
 		assertThat(driver.connection(1).statements()).filteredOn((sql) -> sql.contains("MEMBERSHIP_WORK"))
 			.isNotEmpty()
-			.allMatch((sql) -> sql.contains("MEMBERSHIP_WORK WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? " + clause));
+			.allMatch(
+					(sql) -> sql.contains("MEMBERSHIP_WORK WHERE NAME = ? AND EPOCH = ? AND SESSION_ID = ? " + clause));
 	}
 
 	@Test

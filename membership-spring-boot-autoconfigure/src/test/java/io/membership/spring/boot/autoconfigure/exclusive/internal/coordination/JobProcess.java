@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 import io.membership.Membership;
@@ -26,10 +27,10 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseC
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.internal.ZonedCronExpression;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import io.micrometer.observation.Observation;
 import org.mockito.MockedConstruction;
 import org.mockito.invocation.InvocationOnMock;
 
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -62,6 +63,12 @@ final class JobProcess {
 
 	final TransactionTemplate transactions;
 
+	/** The names under which the runs were observed. */
+	final List<String> observedNames = new CopyOnWriteArrayList<>();
+
+	/** The timeouts with which the process has waited for a heartbeat. */
+	final List<Long> heartbeatWaits = new CopyOnWriteArrayList<>();
+
 	/** What happens when the process asks for an early heartbeat. */
 	volatile Runnable onWake = NOTHING;
 
@@ -86,7 +93,7 @@ final class JobProcess {
 				withSettings().stubOnly().defaultAnswer(this::actAsHeartbeatThread))) {
 			this.coordinator = new LeaseCoordinator(application, this.source, node, () -> VirtualTimeDatabase.SETTINGS,
 					this.registry, scheduler, null, () -> true, () -> true, database::millis, databaseClock,
-					new ClusterEventTracing(new StaticListableBeanFactory()));
+					mock(ClusterEventTracing.class, withSettings().stubOnly().defaultAnswer(this::observeJob)));
 			this.acquirer = new PerRunLockAcquirer(this.coordinator, constructed.constructed().get(0),
 					database::millis);
 		}
@@ -102,7 +109,10 @@ final class JobProcess {
 				this.heartbeat = call.getArgument(0);
 				this.onStop = call.getArgument(1);
 			}
-			case "awaitNext" -> heartbeat();
+			case "awaitNext" -> {
+				this.heartbeatWaits.add(call.getArgument(0));
+				heartbeat();
+			}
 			case "wake" -> this.onWake.run();
 			case "stop" -> {
 				this.onStop.run();
@@ -113,9 +123,20 @@ final class JobProcess {
 		return null;
 	}
 
+	private Object observeJob(InvocationOnMock call) throws Throwable {
+		this.observedNames.add(call.getArgument(1));
+		call.<Observation.CheckedRunnable<?>>getArgument(2).run();
+		return null;
+	}
+
 	JobProcess heartbeat() {
-		this.heartbeat.getAsLong();
+		heartbeatAndGetDelay();
 		return this;
+	}
+
+	/** Runs a heartbeat, and returns the milliseconds until the next one. */
+	long heartbeatAndGetDelay() {
+		return this.heartbeat.getAsLong();
 	}
 
 	/** Registers a method that is due at each full hour, and runs a heartbeat. */

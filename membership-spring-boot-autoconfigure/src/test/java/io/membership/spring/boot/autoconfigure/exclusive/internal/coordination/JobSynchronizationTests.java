@@ -69,6 +69,17 @@ class JobSynchronizationTests extends AbstractJobProcessTests {
 	}
 
 	@Test
+	void retiredJobGetsNoStateUnderANewLease() {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		LocalLockState lock = process.registry.lock(LOCK);
+		job.retire();
+		lock.endLease();
+		process.heartbeat().heartbeat();
+		assertThat(lock.currentLease()).isNotNull().matches((lease) -> !job.isUpToDate(lease));
+	}
+
+	@Test
 	void callRepeatsTheRunOfACrashedHolder() throws SQLException {
 		JobProcess crashed = startPerRun();
 		JobProcess next = startPerRun();

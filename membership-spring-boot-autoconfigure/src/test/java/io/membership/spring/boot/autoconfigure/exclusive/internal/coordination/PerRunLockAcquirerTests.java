@@ -63,7 +63,9 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		assertThat(this.process.coordinator.session().snapshot().locks()).isEmpty();
 	}
 
-	/** The snapshot has omitted the free row, so it does not show that the job has run. */
+	/**
+	 * The snapshot has omitted the free row, so it does not show that the job has run.
+	 */
 	@Test
 	void firstCallOfALockReadsItsRowAlthoughTheSnapshotLacksIt() {
 		JobProcess late = start();
@@ -99,9 +101,23 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		assertThat(this.statements.stream().anyMatch((sql) -> sql.contains(FULL_READ))).isEqualTo(readsAll);
 	}
 
+	/** Each name would otherwise get meters that never end. */
+	@Test
+	void allComputedNamesAreObservedUnderOneName() {
+		assertThat(this.process.runAndRelease("tenant 7")).isTrue();
+		assertThat(this.process.run(this.process.unscheduledJob(LOCK))).isTrue();
+		assertThat(this.process.observedNames).containsExactly("computed", LOCK);
+	}
+
+	@Test
+	void acquisitionHasTheTimeOfTheDatabase() {
+		assertThat(this.process.runAndRelease("computed")).isTrue();
+		assertThat(this.database.number("SELECT SINCE FROM MEMBERSHIP_WORK")).isEqualTo(this.database.millis());
+	}
+
 	@Test
 	void lockIsFreeWhenAFailedCallReturns() {
-		assertThatIllegalStateException().isThrownBy(() -> this.process.runAndRelease(LOCK + " of a", (lease) -> {
+		assertThatIllegalStateException().isThrownBy(() -> this.process.runAndRelease("computed", (lease) -> {
 			throw new IllegalStateException();
 		}));
 		assertThat(this.database.number("SELECT SESSION_ID FROM MEMBERSHIP_WORK")).isZero();
@@ -218,7 +234,7 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		loseDatabase();
 		assertThatExceptionOfType(DataAccessResourceFailureException.class).isThrownBy(() -> this.process.run(job))
 			.withMessageContaining("The connection is broken");
-		assertThat(this.statements).hasSize(3);
+		assertThat(this.process.heartbeatWaits).containsExactly(30_000L, 30_000L);
 	}
 
 	@Test
@@ -226,16 +242,15 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		ExclusiveJob job = this.process.hourlyJob(LOCK);
 		loseDatabase();
 		assertThat(this.process.run(job)).isFalse();
+		assertThat(this.process.heartbeatWaits).containsExactly(5000L, 5000L);
 	}
 
 	@Test
 	void scheduledCallDoesNotWaitDuringAKnownOutage() {
 		ExclusiveJob job = this.process.hourlyJob(LOCK);
 		loseDatabase();
-		this.process.heartbeat();
-		this.statements.clear();
-		assertThat(this.process.run(job)).isFalse();
-		assertThat(this.statements).isEmpty();
+		assertThat(this.process.heartbeat().run(job)).isFalse();
+		assertThat(this.process.heartbeatWaits).isEmpty();
 	}
 
 	@Test
@@ -294,7 +309,7 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 
 	private void loseDatabase() {
 		this.process.source.beforeEach("MEMBERSHIP", ScriptedDataSource::loseConnection);
-		this.statements.clear();
+		this.process.heartbeatWaits.clear();
 	}
 
 }

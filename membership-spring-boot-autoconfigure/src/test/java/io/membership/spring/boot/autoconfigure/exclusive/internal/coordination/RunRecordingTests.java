@@ -11,8 +11,14 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.FencingTransactionListener;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RunRecorder;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.CallerInvocation;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseStorage;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.StubDriver;
 import io.membership.spring.boot.exclusive.LeaseLostException;
@@ -29,8 +35,14 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
 
-/** Tests how {@link JobRunner} and {@link RunRecorder} store the start and end of a run. */
+/**
+ * Tests how {@link JobRunner} and {@link RunRecorder} store the start and end of a run.
+ */
 class RunRecordingTests extends AbstractJobProcessTests {
 
 	@Test
@@ -96,6 +108,30 @@ class RunRecordingTests extends AbstractJobProcessTests {
 		JobProcess process = start();
 		assertThat(process.run(process.hourlyJob(LOCK), (lease) -> process.coordinator.storage().close())).isTrue();
 		assertThat(process.registry.lock(LOCK).unsavedRuns()).hasSize(1);
+	}
+
+	@Test
+	void outcomeIsQueuedIfItsThreadGetsNoTurn() throws SQLException {
+		JobProcess process = start();
+		ExclusiveJob job = process.unscheduledJob(LOCK);
+		LeaseStorage stalled = mock(LeaseStorage.class, RETURNS_DEEP_STUBS);
+		given(stalled.turns().take(any())).willThrow(new SQLException("no turn"));
+		RunRecord run = new RunRecord(job.key(), 1, RunTrigger.first(1, RunTrigger.CALL, 0, InterruptedRunPolicy.NEVER),
+				"a:1", 1, 1, false, 2, RunOutcome.COMPLETED);
+		LocalLockState lock = process.registry.lock(LOCK);
+		assertThat(new RunRecorder(stalled, null, null, null, null).finish(lock, job, run, false)).isFalse();
+		assertThat(lock.unsavedRuns().poll()).isEqualTo(run);
+	}
+
+	@Test
+	void outcomeOfAnInterruptedRunIsStoredByAnEarlyHeartbeat() {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		process.onWake = process::heartbeat;
+		assertThatRuntimeException().isThrownBy(() -> process.run(job, (lease) -> {
+			throw new CannotCreateTransactionException("The pool is exhausted");
+		}));
+		assertThat(outcomes()).containsExactly("interrupted");
 	}
 
 	@Test
@@ -190,6 +226,19 @@ class RunRecordingTests extends AbstractJobProcessTests {
 		assertThat(List.of(count(process, "run"), count(process, "lost"))).containsExactly(1L, 0L);
 		process.run(job, (lease) -> lease.heldLease().end());
 		assertThat(List.of(count(process, "run"), count(process, "lost"))).containsExactly(1L, 1L);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 0", "false, 1" })
+	void skippedInnerCallCountsAsMissedUnlessItsNameIsComputed(boolean isComputed, long missed) {
+		JobProcess process = start();
+		JobProcess other = start();
+		LocalLockState inner = isComputed ? process.registry.beginCall(LOCK) : process.registry.lock(LOCK);
+		other.registry.holdPerRun(LOCK);
+		assertThat(other.run(other.unscheduledJob(LOCK), (running) -> runsOnAnotherThread(() -> process.heartbeat()
+			.runAndRelease("outer", (outer) -> process.coordinator.runner().run(inner, null, null, (lease) -> {
+			}))))).isTrue();
+		assertThat(inner.counter(RunRecorder.MISSED).sum()).isEqualTo(missed);
 	}
 
 	@Test

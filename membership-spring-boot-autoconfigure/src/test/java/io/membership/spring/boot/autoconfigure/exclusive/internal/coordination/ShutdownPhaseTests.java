@@ -77,7 +77,9 @@ class ShutdownPhaseTests extends AbstractJobProcessTests {
 		assertThat(leaving.heartbeat().run(job)).isTrue();
 	}
 
-	/** An instance that backs off is no candidate, but needs the lock for its schedule. */
+	/**
+	 * An instance that backs off is no candidate, but needs the lock for its schedule.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "billing, false", "reports, true" })
 	void firstPhaseKeepsTheLockOfAScheduledJobOnlyOnTheLastInstance(String otherApplication, boolean isKept) {

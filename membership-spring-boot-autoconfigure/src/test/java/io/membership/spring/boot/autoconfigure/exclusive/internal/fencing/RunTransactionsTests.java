@@ -19,10 +19,13 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.SimpleTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -95,6 +98,20 @@ class RunTransactionsTests {
 			}
 		});
 		assertThat(calls(0)).contains(rollsBack ? "rollback" : "commit").doesNotContain("cancelQuery", "abort");
+	}
+
+	/** Spring then rolls back without calling the listeners first. */
+	@Test
+	void connectionIsNotAbortedAfterASynchronizationHasPreventedItsCommit() {
+		assertThatIllegalStateException().isThrownBy(() -> this.transactions.executeWithoutResult(
+				(status) -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+					@Override
+					public void beforeCommit(boolean readOnly) {
+						throw new IllegalStateException();
+					}
+				})));
+		abortAll();
+		assertThat(calls(0)).contains("close").doesNotContain("abort");
 	}
 
 	@Test

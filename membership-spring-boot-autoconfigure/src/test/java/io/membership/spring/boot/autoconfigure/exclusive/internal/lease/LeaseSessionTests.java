@@ -104,9 +104,9 @@ class LeaseSessionTests {
 		new RunHistoryStorage(this.storage, 3).addJob("job", LOCK, new JobDescription("job", null, null), 1);
 		this.session.read();
 		this.session.onAcquired(LOCK, new LockRow(epoch, 7, 0, "new"));
-		this.session.onFinished(LOCK, new RunRecord("job", 1,
-				RunTrigger.first(1, RunTrigger.CALL, 0, InterruptedRunPolicy.NEVER), "a:1", 1, 1, false, 2,
-				RunOutcome.COMPLETED));
+		this.session.onFinished(LOCK,
+				new RunRecord("job", 1, RunTrigger.first(1, RunTrigger.CALL, 0, InterruptedRunPolicy.NEVER), "a:1", 1,
+						1, false, 2, RunOutcome.COMPLETED));
 		assertThat(this.session.snapshot().latestRuns(LOCK)).hasSize(isApplied ? 1 : 0);
 	}
 
@@ -128,7 +128,8 @@ class LeaseSessionTests {
 	@Test
 	void expiryNamesTheLocksThatWereHeldBeforeItEvenAfterATakeover(CapturedOutput output) throws SQLException {
 		acquire(LOCK);
-		this.database.execute("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'; UPDATE MEMBERSHIP_WORK SET SESSION_ID = 7");
+		this.database
+			.execute("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'; UPDATE MEMBERSHIP_WORK SET SESSION_ID = 7");
 		this.session.read();
 		this.session.renew(PROFILE);
 		assertThat(output).contains("locks=[payouts]");

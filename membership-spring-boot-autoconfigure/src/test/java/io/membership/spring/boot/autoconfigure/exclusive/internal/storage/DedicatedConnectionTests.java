@@ -72,12 +72,12 @@ class DedicatedConnectionTests {
 		try (HikariDataSource pool = new HikariDataSource()) {
 			pool.setDataSource(new StubDriver("PostgreSQL"));
 			pool.setMaximumPoolSize(1);
+			pool.setConnectionTimeout(250);
 			DelegatingDataSource source = new DelegatingDataSource(pool);
 			this.connection = new DedicatedConnection(source, this.nanos::get);
 			this.connection.open(null);
 			loseConnectionDuringAnOutage(source);
 			try (Connection ofTheApplication = pool.getConnection()) {
-				pool.setConnectionTimeout(250);
 				this.connection.open(new SQLException("refused", "08001"));
 				assertThat(this.connection.<Boolean>call((open) -> open.isValid(1))).isTrue();
 				assertThat(ofTheApplication.isClosed()).isFalse();

@@ -72,8 +72,9 @@ class LeaseStorageTests {
 	void runHistoryThatWasMissingAtAReconnectStaysUnused() throws SQLException {
 		addLocks("a");
 		this.database.execute("ALTER TABLE MEMBERSHIP_RUN RENAME TO SAVED_RUN");
-		LeaseStorage unprivileged = new LeaseStorage(this.source, () -> new ExclusiveSettings(Duration.ofSeconds(15),
-				Duration.ofSeconds(5), 3, Duration.ofSeconds(30), null, DatabaseInitializationMode.NEVER, "MEMBERSHIP_"));
+		LeaseStorage unprivileged = new LeaseStorage(this.source,
+				() -> new ExclusiveSettings(Duration.ofSeconds(15), Duration.ofSeconds(5), 3, Duration.ofSeconds(30),
+						null, DatabaseInitializationMode.NEVER, "MEMBERSHIP_"));
 		try {
 			unprivileged.prepare(null);
 			this.database.execute("ALTER TABLE SAVED_RUN RENAME TO MEMBERSHIP_RUN");
@@ -99,9 +100,24 @@ class LeaseStorageTests {
 	}
 
 	@Test
+	void firstAcquisitionSucceedsOnlyForAnOpenSession() throws SQLException {
+		assertThat(this.storage.acquire("a", null, new LockRow(1, SESSION + 1, 0, "new"))).isFalse();
+		assertThat(this.storage.acquire("a", null, new LockRow(1, SESSION, 0, "new"))).isTrue();
+	}
+
+	@Test
 	void insertFailsForAnyErrorButADuplicateKey() {
 		this.source.beforeNext("INSERT", ScriptedDataSource::loseConnection);
 		assertThatExceptionOfType(SQLException.class).isThrownBy(() -> addLocks("a"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 1", "false, 0" })
+	void outcomeSaysWhetherItsRunHasCommitted(boolean hasCommitted, long stored) throws SQLException {
+		addLocks("a");
+		this.history.start(run(), List.of("a", 1, SESSION));
+		this.history.finish(run().finish(RunOutcome.COMPLETED, 2, hasCommitted), null);
+		assertThat(this.database.number("SELECT COMMITTED FROM MEMBERSHIP_RUN")).isEqualTo(stored);
 	}
 
 	/** Earlier releases do not know that reason, and would repeat the run. */

@@ -32,6 +32,7 @@ class PoolBypassTests {
 	PoolBypassTests() {
 		this.pool.setDataSource(this.driver);
 		this.pool.setMaximumPoolSize(1);
+		this.pool.setConnectionTimeout(250);
 	}
 
 	@Test
@@ -58,6 +59,7 @@ class PoolBypassTests {
 
 	@Test
 	void poolForWhichAThreadWaitsIsBypassed() throws Exception {
+		this.pool.setConnectionTimeout(30_000);
 		Connection taken = this.pool.getConnection();
 		Thread test = Thread.currentThread();
 		this.driver.onConnect(() -> {
@@ -67,7 +69,6 @@ class PoolBypassTests {
 		});
 		this.pool.setMaximumPoolSize(2);
 		WaitingThread application = new WaitingThread(() -> this.pool.getConnection().close());
-		this.pool.setConnectionTimeout(250);
 		assertThat(isPooled(this.bypass.connect())).isFalse();
 		taken.close();
 		application.join();
@@ -145,7 +146,6 @@ class PoolBypassTests {
 
 	private void exhaustPool() throws SQLException {
 		this.pool.getConnection();
-		this.pool.setConnectionTimeout(250);
 	}
 
 	private static boolean isPooled(Connection connection) {

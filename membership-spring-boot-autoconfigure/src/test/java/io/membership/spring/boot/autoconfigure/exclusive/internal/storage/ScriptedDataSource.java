@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,8 @@ import javax.sql.DataSource;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Records the prepared statements and commits of one process, and performs a test's
  * actions around them. An action is chosen by a part of the SQL, or by {@link #COMMIT}.
@@ -25,6 +28,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 public final class ScriptedDataSource extends DelegatingDataSource {
 
 	public static final String COMMIT = "commit";
+
+	private static final int MAX_POLLS = 20;
 
 	private final UnaryOperator<String> rewriter;
 
@@ -97,10 +102,19 @@ public final class ScriptedDataSource extends DelegatingDataSource {
 
 	private Object execute(String sql, Object target, Method method, Object[] arguments) throws Throwable {
 		this.statements.add(sql);
+		failIfPolling(sql);
 		perform(this.before, sql);
 		Object result = invoke(target, method, arguments);
 		perform(this.after, sql);
 		return result;
+	}
+
+	/** A call that polls until a deadline would never end, because no time passes. */
+	private void failIfPolling(String sql) {
+		List<String> all = List.copyOf(this.statements);
+		assertThat(Collections.frequency(all.subList(Math.max(0, all.size() - 2 * MAX_POLLS), all.size()), sql))
+			.as("recent executions of %s", sql)
+			.isLessThan(MAX_POLLS);
 	}
 
 	private static void perform(Map<String, SqlAction> actions, String sql) throws SQLException {
