@@ -128,7 +128,7 @@ class ShutdownPhaseTests extends AbstractJobProcessTests {
 		ExclusiveJob job = leaving.unscheduledJob(LOCK);
 		leaving.source.beforeNext(RENEWAL, ScriptedDataSource::loseConnection);
 		assertThat(leaving.coordinator.drain()).isDone();
-		assertThat(leaving.registry.lock(LOCK).isHeld()).isTrue();
+		assertThat(leaving.registry.lock(LOCK).currentLease()).isNotNull();
 		assertThat(leaving.run(job)).isFalse();
 	}
 

@@ -52,7 +52,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void stoppedRunOfARenamedCallerIsResumedAtItsFirstCall() {
 		stopARun(new Instance(Caller.class));
 		Instance next = new Instance(RenamedCaller.class);
@@ -71,7 +70,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void addedJobDoesNotResumeTheRunOfACaller() {
 		stopARun(new Instance(Caller.class));
 		Instance next = new Instance(CallerAndReport.class);
@@ -124,7 +122,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void triggerAndRequestRunOnceWhileTwoVersionsAreUp() {
 		Instance old = new Instance(Yearly.class);
 		Instance next = new Instance(Renamed.class);
@@ -149,7 +146,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "spring.application.name=archive", "spring.profiles.active=archive" })
-	@Tag("slow")
 	void differentMethodsOfDifferentApplicationsAreDifferentJobs(String otherApplication) {
 		Instance billing = new Instance(Yearly.class);
 		Instance archive = new Instance(Renamed.class, otherApplication);
@@ -230,7 +226,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void neitherARenewalNorARunRewritesTheListOfJobs() {
 		Instance only = new Instance(Hourly.class);
 		only.awaitRuns(1);

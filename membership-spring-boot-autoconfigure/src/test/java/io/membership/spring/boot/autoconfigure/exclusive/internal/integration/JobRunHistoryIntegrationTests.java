@@ -185,7 +185,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void fixedDelayCountsFromTheRunOfAFormerInstance() {
 		Instance former = new Instance(Hourly.class);
 		former.awaitRuns(1);
@@ -298,7 +297,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runsOfAnotherApplicationUnderTheSameLockDoNotPreventACatchUp() {
 		Instance former = new Instance(Monthly.class, "spring.application.name=reports");
 		Instance next = new Instance(Yearly.class);

@@ -130,7 +130,11 @@ public final class StubDriver extends AbstractDataSource {
 			}
 			switch (name) {
 				case "execute", "commit", "rollback" -> StubDriver.this.onExecute.run();
-				case "close" -> this.isClosed |= method.getDeclaringClass() == Connection.class;
+				case "close" -> {
+					if (method.getDeclaringClass() == Connection.class) {
+						this.isClosed = true;
+					}
+				}
 				case "setAutoCommit" -> this.isAutoCommit = (boolean) lastArgument;
 				case "setNetworkTimeout" -> this.networkTimeout = (int) lastArgument;
 				case "setSchema" -> this.schema = (String) lastArgument;
