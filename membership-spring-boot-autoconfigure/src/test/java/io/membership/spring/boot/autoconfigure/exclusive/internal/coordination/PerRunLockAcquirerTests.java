@@ -101,6 +101,16 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		assertThat(this.statements.stream().anyMatch((sql) -> sql.contains(FULL_READ))).isEqualTo(readsAll);
 	}
 
+	@Test
+	void cronCallReadsAllTablesIfItsOwnLastRunDoesNotExplainALaterEpoch() {
+		ExclusiveJob job = this.process.hourlyJob(LOCK);
+		assertThat(this.process.run(job)).isTrue();
+		this.database.execute("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1");
+		this.statements.clear();
+		this.process.run(job);
+		assertThat(this.statements).anyMatch((sql) -> sql.contains(FULL_READ));
+	}
+
 	/** Each name would otherwise get meters that never end. */
 	@Test
 	void allComputedNamesAreObservedUnderOneName() {
