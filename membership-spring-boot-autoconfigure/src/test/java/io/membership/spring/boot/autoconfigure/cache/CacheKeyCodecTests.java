@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -85,6 +86,47 @@ class CacheKeyCodecTests {
 				"x".repeat(CacheKeyCodec.MAX_SIZE), Collections.nCopies(10_000, 1), deep, new java.sql.Timestamp(0),
 				new Prefixed("id"));
 		assertThat(keys).extracting(CacheKeyCodec::encode).containsOnly(CacheKeyCodec.UNSUPPORTED);
+	}
+
+	@Test
+	void largestAndDeepestKeysAreEncodedAndDecoded() {
+		Object deepest = Stream.<Object>iterate(1, List::of).skip(7).findFirst().orElseThrow();
+		for (Object key : List.of(deepest, "x".repeat(65_536 - 9), List.of("x".repeat(65_536 - 26)),
+				new BigInteger("1".repeat(4096 - "xBigInteger:".length())))) {
+			assertThat(key.equals(this.types.decode(CacheKeyCodec.encode(key)))).as("%s", key.getClass()).isTrue();
+		}
+	}
+
+	@Test
+	void keyBeyondTheSizeLimitIsNeitherEncodedNorDecoded() {
+		assertThat(List.of("x".repeat(65_536 - 8), List.of("x".repeat(65_536 - 25)))).map(CacheKeyCodec::encode)
+			.containsOnly(CacheKeyCodec.UNSUPPORTED);
+		for (Object encoded : List.of("s".repeat(65_536 - 7), Collections.nCopies(8192, List.of()))) {
+			assertThatRuntimeException().isThrownBy(() -> this.types.decode(encoded));
+		}
+	}
+
+	@Test
+	void sizeCountsTheCharactersAndEightForEachPart() {
+		assertThat(CacheKeyCodec.sizeOf(List.of("stea", List.of("i1")))).isEqualTo(6 + 4 * 8);
+		assertThat(CacheKeyCodec.sizeOf(null)).isEqualTo(8);
+	}
+
+	@Test
+	void keyThatOnlyEqualsItsCopyWithoutSharingItsHashCodeIsUnsupported() {
+		Set<String> ignoringCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER) {
+			@Override
+			public int hashCode() {
+				return 0;
+			}
+
+			@Override
+			public boolean equals(Object other) {
+				return super.equals(other);
+			}
+		};
+		ignoringCase.add("tea");
+		assertThat(CacheKeyCodec.encode(ignoringCase)).isEqualTo(CacheKeyCodec.UNSUPPORTED);
 	}
 
 	@Test
