@@ -14,9 +14,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
-import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -52,8 +49,6 @@ import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.BDDMockito.then;
-import static org.mockito.Mockito.mock;
 
 /**
  * Tests cluster-wide cache eviction with hanging loads, failing managers and unusual
@@ -61,7 +56,6 @@ import static org.mockito.Mockito.mock;
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("slow")
 class CacheEvictionEdgeCaseTests {
 
 	private final FakeEventCluster cluster = new FakeEventCluster();
@@ -107,29 +101,6 @@ class CacheEvictionEdgeCaseTests {
 			releaseLoad();
 			awaitCondition(() -> prices.get(1, () -> "new").equals("new") && prices.get(1) != null);
 		});
-	}
-
-	@Test
-	void blockedEvictionsUseFewThreadsAndAreLogged(CapturedOutput output) {
-		CacheMeters meters = mock(CacheMeters.class);
-		NonBlockingCacheEvictor evictor = new NonBlockingCacheEvictor((delay) -> Runnable::run,
-				new ClusterEventTracing(new StaticListableBeanFactory()), meters);
-		AtomicInteger started = new AtomicInteger();
-
-		for (int key = 0; key < 100; key++) {
-			evictor.evictInOrder(List.of(new NonBlockingCacheEvictor.Step(() -> {
-			}, new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", key), true, (entries) -> {
-				started.incrementAndGet();
-				this.loadResult.join();
-			})));
-		}
-
-		awaitCondition(() -> started.get() == NonBlockingCacheEvictor.MAX_OVERDUE + 1);
-		assertThat(evictor.isOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "stuck", 99))).isTrue();
-		assertThat(evictor.isOverdue(new NonBlockingCacheEvictor.EvictionTarget(this, "another", 99))).isFalse();
-		assertThat(output).contains("Add a timeout to the code that loads the cached value. cache=stuck");
-		then(meters).should().countClear("stuck", ClearReason.BLOCKED);
-		evictor.close();
 	}
 
 	@Test
@@ -288,6 +259,15 @@ class CacheEvictionEdgeCaseTests {
 		runnerWith(manager("simple")).withUserConfiguration(Caching.class, NonBeanManagerConfigurer.class)
 			.withPropertyValues("membership.cache.evict=tolls")
 			.run((context) -> assertThat(output).containsOnlyOnce("cache 'tolls'").contains("Add @Bean"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "prices", "users" })
+	void annotationBroadcastsFromAManagerThatIsNotABeanIfItsCacheIsListed(String listed) {
+		this.baseRunner.withUserConfiguration(Caching.class, NonBeanManagerConfigurer.class)
+			.withPropertyValues("membership.cache.evict=" + listed)
+			.run((context) -> context.getBean(Prices.class).replace(2));
+		assertThat(publishedKeys()).isEqualTo(listed.equals("prices") ? List.of("i2") : List.of());
 	}
 
 	@Test

@@ -14,7 +14,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +34,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the ways in which applications name, key and evict their caches. */
-@Tag("slow")
 class CacheUsageTests {
 
 	private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
@@ -46,7 +44,7 @@ class CacheUsageTests {
 		.withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
 		.withBean(Membership.class, this.cluster::join)
 		.withBean(TenantCacheManager.class)
-		.withBean(Prices.class)
+
 		.withPropertyValues("membership.cache.evict=prices");
 
 	@AfterEach
@@ -99,7 +97,7 @@ class CacheUsageTests {
 
 	@Test
 	void evictionBeforeTheInvocationIsSentAgainWhenTheWorkHasEnded() {
-		this.runner.run((writer) -> this.runner.run((reader) -> {
+		this.runner.withBean(Prices.class).run((writer) -> this.runner.run((reader) -> {
 			Prices prices = writer.getBean(Prices.class);
 			Map<?, ?> entries = fill(reader, "north");
 			Runnable reloadOldValue = () -> {
@@ -112,6 +110,10 @@ class CacheUsageTests {
 			prices.changeLater(1, work).subscribe();
 			reloadOldValue.run();
 			work.complete("done");
+			reloadOldValue.run();
+			CompletableFuture<String> future = prices.changeAsynchronously(1);
+			reloadOldValue.run();
+			future.complete("done");
 			await().until(entries::isEmpty);
 		}));
 	}
@@ -169,6 +171,11 @@ class CacheUsageTests {
 		@CacheEvict(cacheNames = "prices", key = "#key", beforeInvocation = true)
 		Mono<String> changeLater(int key, CompletableFuture<String> work) {
 			return Mono.fromFuture(work);
+		}
+
+		@CacheEvict(cacheNames = "prices", key = "#key", beforeInvocation = true)
+		CompletableFuture<String> changeAsynchronously(int key) {
+			return new CompletableFuture<>();
 		}
 
 	}

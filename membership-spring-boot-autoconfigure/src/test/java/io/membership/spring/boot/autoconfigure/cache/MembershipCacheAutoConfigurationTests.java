@@ -8,22 +8,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
@@ -36,8 +39,10 @@ import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
-import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,20 +59,26 @@ class MembershipCacheAutoConfigurationTests {
 
 	private final FakeEventCluster cluster = new FakeEventCluster();
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class, CacheMetricsAutoConfiguration.class,
-				DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
-				MembershipCacheAutoConfiguration.class))
-		.withUserConfiguration(Caching.class)
+	private final ApplicationContextRunner withoutManager = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
 		.withBean(Membership.class, this.cluster::join)
-		.withBean(Prices.class)
-		.withPropertyValues("membership.cache.evict=prices,users", CAFFEINE, "spring.cache.caffeine.spec=recordStats");
+		.withPropertyValues("membership.cache.evict=prices,users");
+
+	/** Has no annotations, whose processing is the largest part of a start. */
+	private final ApplicationContextRunner plainRunner = this.withoutManager.withBean("cacheManager",
+			CaffeineCacheManager.class, CaffeineCacheManager::new);
+
+	private final ApplicationContextRunner annotatedRunner = this.plainRunner.withUserConfiguration(Caching.class);
+
+	private final ApplicationContextRunner autoConfiguredRunner = this.withoutManager
+		.withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
+		.withUserConfiguration(Caching.class);
 
 	@ParameterizedTest
 	@ValueSource(strings = { CAFFEINE, SIMPLE })
 	void evictionOnOneInstanceReachesTheOthers(String type) {
-		this.contextRunner.withPropertyValues(type)
-			.run((context) -> this.contextRunner.withPropertyValues(type).run((other) -> {
+		this.autoConfiguredRunner.withPropertyValues(type)
+			.run((context) -> this.autoConfiguredRunner.withPropertyValues(type).run((other) -> {
 				Prices prices = context.getBean(Prices.class);
 				Prices remote = other.getBean(Prices.class);
 				assertThat(remote.find(1)).isEqualTo(1);
@@ -88,7 +99,7 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Test
 	void loadsAreNotBroadcast() {
-		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
+		this.annotatedRunner.run((context) -> this.annotatedRunner.run((other) -> {
 			List<Prices> all = List.of(context.getBean(Prices.class), other.getBean(Prices.class));
 			for (int i = 0; i < 100; i++) {
 				for (Prices prices : all) {
@@ -105,7 +116,7 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Test
 	void asynchronousLoadsAreNotBroadcast() {
-		this.contextRunner.withBean(CaffeineCacheManager.class, () -> {
+		this.withoutManager.withUserConfiguration(Caching.class).withBean(CaffeineCacheManager.class, () -> {
 			CaffeineCacheManager manager = new CaffeineCacheManager();
 			manager.setAsyncCacheMode(true);
 			return manager;
@@ -128,7 +139,7 @@ class MembershipCacheAutoConfigurationTests {
 	 */
 	@Test
 	void replacementAfterAnUncachedLoadIsBroadcast() {
-		this.contextRunner.run((context) -> {
+		this.annotatedRunner.run((context) -> {
 			Prices prices = context.getBean(Prices.class);
 			assertThat(prices.findNothing(1)).isNull();
 			prices.replace(1);
@@ -138,11 +149,11 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Test
 	void evictionIsBroadcastOnlyAfterTheCommit() {
-		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
+		this.annotatedRunner.run((context) -> this.plainRunner.run((other) -> {
 			Prices prices = context.getBean(Prices.class);
-			other.getBean(Prices.class).find(1);
+			cache(other).put(1, 1);
 			TransactionTemplate transaction = new TransactionTemplate(
-					context.getBean(PlatformTransactionManager.class));
+					new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
 			transaction.executeWithoutResult((status) -> {
 				prices.evict(1);
 				prices.replace(2);
@@ -165,8 +176,8 @@ class MembershipCacheAutoConfigurationTests {
 	 */
 	@Test
 	void managersMayWrapEachOther() {
-		ApplicationContextRunner runner = this.contextRunner.withBean("inner", CaffeineCacheManager.class)
-			.withUserConfiguration(Outer.class);
+		ApplicationContextRunner runner = this.withoutManager.withBean("inner", CaffeineCacheManager.class)
+			.withUserConfiguration(Caching.class, Outer.class);
 		runner.run((context) -> runner.run((other) -> {
 			other.getBean(Prices.class).find(1);
 			context.getBean(Prices.class).evict(1);
@@ -180,9 +191,9 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Test
 	void resetCachesClearsTheCachesOfOtherInstances() {
-		this.contextRunner.run((context) -> this.contextRunner.run((other) -> {
-			other.getBean(Prices.class).find(1);
-			context.getBean(Prices.class).find(1);
+		this.plainRunner.run((context) -> this.plainRunner.run((other) -> {
+			cache(other).put(1, 1);
+			cache(context).put(1, 1);
 			context.getBean(CacheManager.class).resetCaches();
 			assertThat(cached(context, 1)).isNull();
 			await().until(() -> cached(other, 1) == null);
@@ -196,8 +207,7 @@ class MembershipCacheAutoConfigurationTests {
 	 */
 	@Test
 	void managersThatAreNotAutowireCandidatesParticipate() {
-		ApplicationContextRunner runner = this.contextRunner.withBean(CaffeineCacheManager.class)
-			.withUserConfiguration(Named.class);
+		ApplicationContextRunner runner = this.plainRunner.withUserConfiguration(Named.class);
 		runner.run((context) -> runner.run((other) -> {
 			for (String name : List.of("notDefault", "noCandidate")) {
 				Cache cache = other.getBean(name, CacheManager.class).getCache("prices");
@@ -212,8 +222,8 @@ class MembershipCacheAutoConfigurationTests {
 	void evictionsDoNotWaitForTheCommonPool() {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		this.cluster.join().addPublishedEventListener((event) -> threads.add(Thread.currentThread().getName()));
-		this.contextRunner.run((context) -> {
-			context.getBean(Prices.class).evict(1);
+		this.plainRunner.run((context) -> {
+			cache(context).evict(1);
 			await().until(() -> !threads.isEmpty());
 			assertThat(threads).containsExactly("membership-cache-mail");
 		});
@@ -221,13 +231,45 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Test
 	void pendingEvictionsAreSentAtShutdown() {
-		this.contextRunner.run((context) -> context.getBean(Prices.class).evict(1));
+		this.plainRunner.run((context) -> cache(context).evict(1));
 		assertThat(published()).first().isEqualTo(Map.of("prices", List.of("i1")));
 	}
 
 	@Test
+	void instanceThatStopsAfterAnEvictionPublishesItsSummary() {
+		this.plainRunner.run((context) -> cache(context).evict(1));
+		assertThat(this.cluster.events())
+			.flatMap((event) -> BatchReport.decode(((Map<?, ?>) event.value()).get(BatchReport.SUMMARY)))
+			.map(BatchReport::cache)
+			.containsExactly("prices");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void evictionOfAFailedStartupIsReportedAsUnsent(CapturedOutput output) {
+		this.plainRunner.withBean(FailingWarmUp.class).run((context) -> assertThat(context).hasFailed());
+		assertThat(output).contains("[prices] were not sent, because the application failed to start");
+	}
+
+	@Test
+	void cacheThatOnlyAChildContextListsIsClearedIfItWasEvictedEarlier() {
+		CacheManager manager = new ConcurrentMapCacheManager();
+		manager.getCache("fares").put(1, "old");
+		this.plainRunner.run((parent) -> {
+			parent.getBean(EvictionInbox.class)
+				.onRequest(MemberUri.parse("other:3301"),
+						new EvictionBatch(7, 0, 1, List.of(), List.of(new Eviction(1, "fares", 1, "i1")), ""));
+			new ApplicationContextRunner().withParent(parent)
+				.withConfiguration(AutoConfigurations.of(MembershipCacheAutoConfiguration.class))
+				.withPropertyValues("membership.cache.evict=fares")
+				.withBean(CacheManager.class, () -> manager)
+				.run((child) -> assertThat(manager.getCache("fares").get(1)).isNull());
+		});
+	}
+
+	@Test
 	void unlistedCachesAreNotAffected() {
-		this.contextRunner.run((context) -> {
+		this.plainRunner.run((context) -> {
 			CacheManager manager = context.getBean(CacheManager.class);
 			assertThat(manager.getCache("other")).isNotInstanceOf(EvictionBroadcastingCache.class);
 			this.cluster.join().publish(EvictionEvent.NAME, Map.of("other", List.of(), "unused", List.of()));
@@ -237,8 +279,10 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Test
 	void managerTypesAndCacheMetricsArePreserved() {
-		this.contextRunner.withBean(SimpleMeterRegistry.class)
-			.withPropertyValues("spring.cache.cache-names=prices,other")
+		this.autoConfiguredRunner.withConfiguration(AutoConfigurations.of(CacheMetricsAutoConfiguration.class))
+			.withBean(SimpleMeterRegistry.class)
+			.withPropertyValues(CAFFEINE, "spring.cache.caffeine.spec=recordStats",
+					"spring.cache.cache-names=prices,other")
 			.run((context) -> {
 				assertThat(context).hasSingleBean(CaffeineCacheManager.class);
 				assertThat(context.getBean(CaffeineCacheManager.class).getCacheNames()).contains("prices");
@@ -251,16 +295,16 @@ class MembershipCacheAutoConfigurationTests {
 					.allSatisfy((meter) -> assertThat(meter.getId().getTag("cache.manager")).isEqualTo("cacheManager"));
 				assertThat(registry.get("cache.gets").tag("name", "other").functionCounters()).isNotEmpty();
 			});
-		this.contextRunner.withPropertyValues(SIMPLE)
+		this.autoConfiguredRunner.withPropertyValues(SIMPLE)
 			.run((context) -> assertThat(context).hasSingleBean(ConcurrentMapCacheManager.class));
 	}
 
 	@Test
 	void evictionsAreCounted() {
-		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
+		this.plainRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			context.getBean(CounterDefinition.MicrometerSink.class).bindTo(registry);
-			context.getBean(Prices.class).evict(1);
+			cache(context).evict(1);
 			this.cluster.join().publish(EvictionEvent.NAME, Map.of("prices", List.of("i1"), "users", List.of("?new")));
 			await().until(() -> registry.find("membership.cache.evictions").counters().size() == 3);
 		});
@@ -299,6 +343,7 @@ class MembershipCacheAutoConfigurationTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableCaching
+	@Import(Prices.class)
 	static class Caching {
 
 	}
@@ -325,6 +370,16 @@ class MembershipCacheAutoConfigurationTests {
 		@Bean(autowireCandidate = false)
 		CaffeineCacheManager noCandidate() {
 			return new CaffeineCacheManager();
+		}
+
+	}
+
+	record FailingWarmUp(CacheManager manager) implements InitializingBean {
+
+		@Override
+		public void afterPropertiesSet() {
+			this.manager.getCache("prices").evict(1);
+			throw new IllegalStateException("The database is down");
 		}
 
 	}

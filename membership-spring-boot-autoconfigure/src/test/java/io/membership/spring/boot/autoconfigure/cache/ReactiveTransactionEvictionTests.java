@@ -6,7 +6,6 @@ import java.util.function.Function;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,7 +39,6 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests readers that cache the old value just before a reactive transaction commits. */
-@Tag("slow")
 class ReactiveTransactionEvictionTests {
 
 	private static final int KEY = 1;
