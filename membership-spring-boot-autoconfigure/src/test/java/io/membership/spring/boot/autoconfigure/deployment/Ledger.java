@@ -18,9 +18,11 @@ final class Ledger {
 
 	private final Map<Kind, Map<String, List<Line>>> lines = new EnumMap<>(Kind.class);
 
+	private int size;
+
 	synchronized void add(String instance, Entry entry) {
 		bySubject(entry.kind()).computeIfAbsent(entry.subject(), (subject) -> new ArrayList<>())
-			.add(new Line(instance, entry));
+			.add(new Line(instance, entry, this.size++));
 	}
 
 	synchronized List<Line> all(Kind kind) {
@@ -69,8 +71,12 @@ final class Ledger {
 		return this.lines.computeIfAbsent(kind, (absent) -> new LinkedHashMap<>());
 	}
 
-	/** An entry, and the instance that has recorded it. */
-	record Line(String instance, Entry entry) {
+	/**
+	 * An entry, and the instance that has recorded it.
+	 *
+	 * @param position orders the lines of one instance, but not those of different ones
+	 */
+	record Line(String instance, Entry entry, int position) {
 	}
 
 }

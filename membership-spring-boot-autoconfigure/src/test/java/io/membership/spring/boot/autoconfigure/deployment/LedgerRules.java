@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import io.membership.shop.Billing;
 import io.membership.shop.Entry.Kind;
@@ -28,6 +29,16 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 	 */
 	static final int JOINING_CALLS = 25;
 
+	/**
+	 * The receiver does not wait for a removal that a busy machine delays, so the
+	 * evictions that it has overtaken may be recorded before it. Their repetitions are
+	 * merged into one, and a batch in progress can add another.
+	 */
+	private static final int REPETITIONS_OF_A_DELAYED_EVICTION = 2;
+
+	/** One delay affects at most this many removals until a clear follows. */
+	private static final int MAX_DELAYED_EVICTIONS = 8;
+
 	/** Returns the violations among a range of calls, including what is still missing. */
 	List<String> checkCalls(int first, int last) {
 		Map<String, Integer> firstCalls = new HashMap<>(Map.of(ForkedDeployment.CALLER, -JOINING_CALLS));
@@ -39,6 +50,12 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 		for (String receiver : this.receivers) {
 			if (!firstCalls.containsKey(receiver)) {
 				violations.add(receiver + " has received no call");
+			}
+			long repeated = IntStream.rangeClosed(first, last)
+				.filter((call) -> unexplainedRepetitions(receiver, call) > 0)
+				.count();
+			if (repeated > Math.max(MAX_DELAYED_EVICTIONS, (last - first + 1) / 2)) {
+				violations.add(receiver + " has repeated " + repeated + " evictions that had overtaken no other");
 			}
 		}
 		for (int call = first; call <= last; call++) {
@@ -69,8 +86,8 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 			boolean hasJoined = hasJoined(receiver, call, firstCalls);
 			for (Kind kind : List.of(Kind.EVICTION, Kind.EVENT, Kind.MESSAGE)) {
 				long count = this.ledger.count(receiver, kind, call);
-				// An eviction is applied again after an earlier one that it has overtaken
-				boolean isDuplicate = count > 1 && kind != Kind.EVICTION;
+				boolean isDuplicate = count > 1 && (kind != Kind.EVICTION || receiver.equals(server)
+						|| unexplainedRepetitions(receiver, call) > REPETITIONS_OF_A_DELAYED_EVICTION);
 				if (isDuplicate || (count == 0 && hasJoined && !mayBeLost)) {
 					violations.add(receiver + " has received its " + kind + " " + count + " times");
 				}
@@ -84,6 +101,47 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 			}
 		}
 		return violations;
+	}
+
+	/**
+	 * Returns how many repetitions of a call's eviction exceed the evictions that it may
+	 * have overtaken. An eviction is repeated only when an earlier one of the same server
+	 * arrives for the first time, or after a clear, which the empty cache of this
+	 * application never needs.
+	 */
+	private long unexplainedRepetitions(String receiver, int call) {
+		long repetitions = this.ledger.count(receiver, Kind.EVICTION, call) - 1;
+		if (repetitions <= 0) {
+			return 0;
+		}
+		String server = serverOf(call);
+		int arrival = firstEviction(receiver, call);
+		return repetitions - callsThatMayEvictBefore(call)
+			.filter((other) -> firstEviction(receiver, other) > arrival && serverOf(other).equals(server))
+			.count();
+	}
+
+	/** Calls overlap, and each evicts at its end. */
+	private IntStream callsThatMayEvictBefore(int call) {
+		int end = this.ledger.about(Kind.SUCCEEDED, call)
+			.stream()
+			.mapToInt(Line::position)
+			.min()
+			.orElse(Integer.MAX_VALUE);
+		return this.ledger.all(Kind.CALLED)
+			.stream()
+			.filter((line) -> line.position() < end)
+			.mapToInt((line) -> Integer.parseInt(line.entry().subject()));
+	}
+
+	/** Returns the position of a call's first eviction on an instance, or -1. */
+	private int firstEviction(String receiver, int call) {
+		return this.ledger.about(Kind.EVICTION, call)
+			.stream()
+			.filter((line) -> line.instance().equals(receiver))
+			.mapToInt(Line::position)
+			.min()
+			.orElse(-1);
 	}
 
 	private static boolean hasJoined(String instance, int call, Map<String, Integer> firstCalls) {
