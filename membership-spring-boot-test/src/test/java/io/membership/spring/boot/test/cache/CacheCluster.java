@@ -54,14 +54,15 @@ final class CacheCluster implements AutoCloseable {
 	 */
 	List<CachedService.Removal> stream(CachingInstance writer, List<String> caches, int perSecond, int seconds) {
 		List<CachedService.Removal> made = new ArrayList<>();
-		for (int step = 0; step < 50 * seconds; step++) {
-			for (int i = 0; i < perSecond / 50; i++) {
+		int stepsPerSecond = (perSecond > 100) ? 50 : 10;
+		for (int step = 0; step < stepsPerSecond * seconds; step++) {
+			for (int i = 0; i < perSecond / stepsPerSecond; i++) {
 				CachedService.Removal removal = new CachedService.Removal(caches.get(made.size() % caches.size()),
 						new UUID(this.network.elapsed().toMillis(), i));
 				writer.cache(removal.cache()).evict(Objects.requireNonNull(removal.key()));
 				made.add(removal);
 			}
-			pass(20);
+			pass(1000 / stepsPerSecond);
 		}
 		return made;
 	}

@@ -41,7 +41,7 @@ final class CacheScenario implements AutoCloseable {
 
 	private static final int STEPS = 40;
 
-	/** The cache keys of a row. The release can send only the first two. */
+	/** The cache keys of a row. The release with events only can send the first two. */
 	private static final List<IntFunction<Object>> KEY_TYPES = List.of((row) -> row,
 			(row) -> new SimpleKey("row", (long) row), (row) -> Arrays.asList(row, null),
 			(row) -> new RowId(DayOfWeek.MONDAY, List.of(BigDecimal.valueOf(row))), (row) -> "x".repeat(2000) + row);
@@ -87,7 +87,8 @@ final class CacheScenario implements AutoCloseable {
 		this.updatedCaches = List.of(any(CachedService.LOADED_CACHES), any(CachedService.LOADED_CACHES));
 		this.keyType = this.random.nextInt(KEY_TYPES.size());
 		this.kinds = any(List.of(List.of(Kind.CONNECTED), List.of(Kind.CONNECTED, Kind.UDP_ONLY),
-				List.of(Kind.CONNECTED, Kind.RELEASED), List.of(Kind.CONNECTED, Kind.UDP_ONLY, Kind.RELEASED)));
+				List.of(Kind.CONNECTED, Kind.RELEASE_WITH_EVENTS_ONLY),
+				List.of(Kind.CONNECTED, Kind.UDP_ONLY, Kind.RELEASE_WITH_EVENTS_ONLY)));
 		note("keys of type " + this.keyType);
 	}
 
@@ -195,21 +196,22 @@ final class CacheScenario implements AutoCloseable {
 		if (writer.equals(reader) || areConnected(writer, reader)) {
 			return 0;
 		}
-		boolean involvesRelease = writer.kind == Kind.RELEASED || reader.kind == Kind.RELEASED;
+		boolean involvesRelease = writer.kind == Kind.RELEASE_WITH_EVENTS_ONLY
+				|| reader.kind == Kind.RELEASE_WITH_EVENTS_ONLY;
 		boolean isTooLarge = this.keyType == KEY_TYPES.size() - 1;
 		if (isTooLarge || (involvesRelease && this.keyType >= 2)) {
 			return kind.equals("burst") ? CacheModel.ANY_NUMBER : 1;
 		}
-		return (kind.equals("burst") && writer.kind == Kind.RELEASED) ? 1 : 0;
+		return (kind.equals("burst") && writer.kind == Kind.RELEASE_WITH_EVENTS_ONLY) ? 1 : 0;
 	}
 
 	private static boolean areConnected(CachingInstance writer, CachingInstance reader) {
 		return writer.kind == Kind.CONNECTED && reader.kind == Kind.CONNECTED;
 	}
 
-	/** Only the current code keeps the order between two caches. */
+	/** The release with events only keeps no order between two caches. */
 	private void updateDerived(CachingInstance writer) {
-		if (writer.kind != Kind.RELEASED) {
+		if (writer.kind != Kind.RELEASE_WITH_EVENTS_ONLY) {
 			int key = this.random.nextInt(CacheModel.KEYS);
 			note("update the derived key " + key + " on " + writer);
 			List<String> caches = List.of(CachedService.SOURCE, CachedService.DERIVED);
@@ -224,7 +226,7 @@ final class CacheScenario implements AutoCloseable {
 	 * healthy connection delivers exactly these, in order.
 	 */
 	private void streamEvictions(CachingInstance writer) {
-		if (writer.kind == Kind.RELEASED) {
+		if (writer.kind == Kind.RELEASE_WITH_EVENTS_ONLY) {
 			return;
 		}
 		List<String> caches = CachedService.BUSY_CACHES.subList(0, any(List.of(1, 3, 17)));
@@ -266,7 +268,8 @@ final class CacheScenario implements AutoCloseable {
 	 * of their stream.
 	 */
 	private void checkOrder(CachingInstance instance) {
-		for (List<Removal> stream : (instance.kind != Kind.RELEASED) ? this.streams : List.<List<Removal>>of()) {
+		for (List<Removal> stream : (instance.kind != Kind.RELEASE_WITH_EVENTS_ONLY) ? this.streams
+				: List.<List<Removal>>of()) {
 			Set<Removal> byLastRemoval = new LinkedHashSet<>();
 			for (Removal removal : removalsOf(instance, stream)) {
 				byLastRemoval.remove(removal);
@@ -294,7 +297,7 @@ final class CacheScenario implements AutoCloseable {
 
 	/** Uses up the whole rate of events, while an update is made. */
 	private void streamEvents(CachingInstance publisher) {
-		if (publisher.kind == Kind.RELEASED) {
+		if (publisher.kind == Kind.RELEASE_WITH_EVENTS_ONLY) {
 			return;
 		}
 		note("stream events from " + publisher);
@@ -314,7 +317,8 @@ final class CacheScenario implements AutoCloseable {
 			stop(anyAvailable(), true);
 		}
 		CachingInstance instance = new CachingInstance(this.network, "app" + this.startCount++, any(this.kinds),
-				KEY_TYPES.get(this.keyType));
+				KEY_TYPES.get(this.keyType))
+			.withService();
 		note("start " + instance + ", " + instance.kind);
 		if (!this.isolated.isEmpty()) {
 			applyPartition();
@@ -339,7 +343,7 @@ final class CacheScenario implements AutoCloseable {
 		});
 		this.unavailable.remove(instance);
 		this.instances.add(instance);
-		if (instance.kind != Kind.RELEASED) {
+		if (instance.kind != Kind.RELEASE_WITH_EVENTS_ONLY) {
 			instance.computeDerivedAfterEachRemoval((key) -> this.model.version(CachedService.SOURCE, key));
 		}
 		CachedService.CACHES.forEach((cache) -> this.model.read(instance, cache, CacheModel.STABLE_KEY, false));
@@ -375,7 +379,7 @@ final class CacheScenario implements AutoCloseable {
 	}
 
 	private void dropEvents(CachingInstance instance) {
-		if (instance.kind != Kind.RELEASED) {
+		if (instance.kind != Kind.RELEASE_WITH_EVENTS_ONLY) {
 			note("drop the events of " + instance);
 			instance.dropEventsDuring(() -> updateWithout(instance, 1000));
 		}

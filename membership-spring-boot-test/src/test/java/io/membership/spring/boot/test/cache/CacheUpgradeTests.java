@@ -4,6 +4,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -12,13 +13,13 @@ import io.membership.spring.boot.test.cache.CachingInstance.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Replaces three instances of the latest release one by one and back again, while all of
- * them update rows and read them.
+ * Replaces three instances of a release one by one and back again, while all of them
+ * update rows and read them.
  */
 @Tag("slow")
 class CacheUpgradeTests {
@@ -40,15 +41,16 @@ class CacheUpgradeTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void upgradeAndRollbackLeaveNoStaleEntryAndClearNoCache(boolean isEncrypted) {
+	@CsvSource({ "LATEST_RELEASE, true", "LATEST_RELEASE, false", "RELEASE_WITH_EVENTS_ONLY, true",
+			"RELEASE_WITH_EVENTS_ONLY, false" })
+	void upgradeAndRollbackLeaveNoStaleEntryAndClearNoCache(Kind release, boolean isEncrypted) {
 		String[] properties = isEncrypted
 				? new String[] {
 						"membership.encryption.key=base64:" + Base64.getEncoder().encodeToString(new byte[32]) }
 				: new String[0];
-		IntStream.range(0, 3).forEach((i) -> this.cluster.start(Kind.RELEASED, properties));
+		IntStream.range(0, 3).forEach((i) -> this.cluster.start(release, properties));
 		work(5);
-		for (Kind kind : List.of(Kind.CONNECTED, Kind.RELEASED)) {
+		for (Kind kind : List.of(Kind.CONNECTED, release)) {
 			for (int i = 0; i < 3; i++) {
 				this.cluster.join(kind, properties);
 				work(6);
@@ -87,7 +89,7 @@ class CacheUpgradeTests {
 	private void read(CachingInstance reader, String cache, int key) {
 		long[] row = rowOf(cache, key);
 		Long served = reader.cache(cache).get(key, () -> row[0]);
-		if (this.cluster.network.elapsed().toMillis() - row[1] > 1000) {
+		if (!Objects.equals(served, row[0]) && this.cluster.network.elapsed().toMillis() - row[1] > 1000) {
 			assertThat(served).as("%s/%d on %s at %s", cache, key, reader, this.cluster.network.elapsed())
 				.isEqualTo(row[0]);
 		}

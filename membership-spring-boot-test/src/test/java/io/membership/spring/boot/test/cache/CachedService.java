@@ -1,5 +1,6 @@
 package io.membership.spring.boot.test.cache;
 
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.cache.Cache;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
@@ -86,24 +87,23 @@ class CachedService {
 			registerCustomCache("syncFuture", Caffeine.newBuilder().buildAsync());
 		}
 
+		/**
+		 * Observes the native cache. The library would call a subclass of
+		 * {@link CaffeineCache} on another thread, with a limit in real time.
+		 */
 		@Override
-		protected Cache createCaffeineCache(String name) {
-			return new CaffeineCache(name, Caffeine.newBuilder().build()) {
-
-				@Override
-				public void evict(Object key) {
-					super.evict(key);
-					ObservedCacheManager.this.observer.accept(new Removal(name, key));
-				}
-
-				@Override
-				public boolean invalidate() {
-					boolean hadEntries = super.invalidate();
-					ObservedCacheManager.this.observer.accept(new Removal(name, null));
-					return hadEntries;
-				}
-
-			};
+		@SuppressWarnings("unchecked") // A proxy has no type arguments
+		protected com.github.benmanes.caffeine.cache.Cache<Object, Object> createNativeCaffeineCache(String name) {
+			Object entries = Caffeine.newBuilder().build();
+			Class<?>[] types = { com.github.benmanes.caffeine.cache.Cache.class };
+			return (com.github.benmanes.caffeine.cache.Cache<Object, Object>) Proxy
+				.newProxyInstance(getClass().getClassLoader(), types, (proxy, method, arguments) -> {
+					Object result = AopUtils.invokeJoinpointUsingReflection(entries, method, arguments);
+					if (method.getName().startsWith("invalidate")) {
+						this.observer.accept(new Removal(name, (arguments != null) ? arguments[0] : null));
+					}
+					return result;
+				});
 		}
 
 	}

@@ -45,7 +45,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** An application with a {@link CachedService}, on a virtual host. */
+/** An application with caches, on a virtual host. */
 final class CachingInstance {
 
 	final VirtualHost host;
@@ -68,6 +68,8 @@ final class CachingInstance {
 
 	private final Map<String, Cache> caches = new ConcurrentHashMap<>();
 
+	private boolean hasService;
+
 	private CompletableFuture<Boolean> slowLoadsMayEnd = new CompletableFuture<>();
 
 	private volatile Consumer<Removal> afterRemoval = (removal) -> {
@@ -82,12 +84,24 @@ final class CachingInstance {
 		this.kind = kind;
 		this.keys = keys;
 		this.host = network.host(name);
-		this.version = (kind == Kind.RELEASED) ? ReleasedStarterClassLoader.INSTANCE : getClass().getClassLoader();
+		this.version = switch (kind) {
+			case RELEASE_WITH_EVENTS_ONLY -> ReleasedStarterClassLoader.EVENTS_ONLY;
+			case LATEST_RELEASE -> ReleasedStarterClassLoader.LATEST;
+			default -> getClass().getClassLoader();
+		};
+	}
+
+	/**
+	 * Adds the {@link CachedService}, whose annotations make the start more expensive.
+	 */
+	CachingInstance withService() {
+		this.hasService = true;
+		return this;
 	}
 
 	/** Starts the application, and runs the warm-up before its node joins. */
 	void start(List<String> properties, Runnable warmUp) {
-		Stream<String> listed = (this.kind == Kind.RELEASED) ? CachedService.CACHES.stream()
+		Stream<String> listed = (this.kind == Kind.RELEASE_WITH_EVENTS_ONLY) ? CachedService.CACHES.stream()
 				: CachedService.CACHES.stream().map((cache) -> cache.replaceAll("\\d+", "*"));
 		TestPropertyValues.of(properties)
 			.and("membership.advertise.host=" + this.name,
@@ -100,7 +114,10 @@ final class CachingInstance {
 		AnnotatedBeanDefinitionReader reader = new AnnotatedBeanDefinitionReader(this.context);
 		registerPlatform(typeOf(Platform.class));
 		this.context.registerBean(CacheManager.class, () -> new CachedService.ObservedCacheManager(this::onRemoval));
-		reader.register(CachedService.Caching.class, CachedService.class, typeOf(MembershipAutoConfiguration.class));
+		if (this.hasService) {
+			reader.register(CachedService.Caching.class, CachedService.class);
+		}
+		reader.register(typeOf(MembershipAutoConfiguration.class));
 		if (this.kind != Kind.WITHOUT_CACHES) {
 			reader.register(typeOf(MembershipCacheAutoConfiguration.class));
 		}
@@ -124,7 +141,7 @@ final class CachingInstance {
 		return ClassUtils.resolveClassName(current.getName(), this.version);
 	}
 
-	/** Returns the node, unless it is that of the release. */
+	/** Returns the node, unless it is that of a release. */
 	Membership node() {
 		return this.context.getBean(Membership.class);
 	}
@@ -299,8 +316,13 @@ final class CachingInstance {
 
 		CONNECTED, UDP_ONLY,
 
-		/** It runs the latest release. */
-		RELEASED,
+		/**
+		 * It runs a release that has no connections for evictions, and keeps no order.
+		 */
+		RELEASE_WITH_EVENTS_ONLY,
+
+		/** It runs the latest release, and is connected. */
+		LATEST_RELEASE,
 
 		/** It belongs to a service that lists no caches. */
 		WITHOUT_CACHES

@@ -13,7 +13,6 @@ import io.membership.PublishedEvent;
 import io.membership.spring.boot.test.cache.CachedService.Removal;
 import io.membership.spring.boot.test.cache.CachingInstance.Kind;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +60,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void pausedReceiverDelaysNobodyAndGetsEveryKeyAtTheRateLimit(CapturedOutput output) {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED, KEY);
 		CachingInstance paused = this.cluster.start(Kind.CONNECTED, KEY);
@@ -81,7 +79,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void receiverThatFallsBehindTheLogClearsOnlyTheAffectedCacheAndCountsThat() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		CachingInstance reader = this.cluster.start(Kind.CONNECTED);
@@ -94,9 +91,8 @@ class EvictionTransportTests {
 	}
 
 	@ParameterizedTest
-	@Tag("slow")
 	@CsvSource({ "CONNECTED,2", "CONNECTED,4", "CONNECTED,7", "CONNECTED,13", "CONNECTED,15", "UDP_ONLY,15",
-			"RELEASED,15" })
+			"RELEASE_WITH_EVENTS_ONLY,15" })
 	void outageClearsNothing(Kind kind, int seconds) {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED, KEY);
 		this.cluster.start(Kind.CONNECTED, KEY);
@@ -112,7 +108,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void receiverBehindAFirewallForTcpGetsEvents() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		CachingInstance reader = this.cluster.start(Kind.CONNECTED);
@@ -126,8 +121,7 @@ class EvictionTransportTests {
 	}
 
 	@ParameterizedTest
-	@Tag("slow")
-	@EnumSource(names = { "UDP_ONLY", "RELEASED" })
+	@EnumSource(names = { "UDP_ONLY", "RELEASE_WITH_EVENTS_ONLY" })
 	void eventsStarveNoCacheAndEndWithTheLastMemberThatNeedsThem(Kind kind) {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		CachingInstance connected = this.cluster.start(Kind.CONNECTED);
@@ -144,8 +138,7 @@ class EvictionTransportTests {
 	}
 
 	@ParameterizedTest
-	@Tag("slow")
-	@EnumSource(names = { "UDP_ONLY", "RELEASED" })
+	@EnumSource(names = { "UDP_ONLY", "RELEASE_WITH_EVENTS_ONLY" })
 	void overflowOfEventsClearsOneCacheOnceAndOnlyWithoutAConnection(Kind kind) {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		CachingInstance connected = this.cluster.start(Kind.CONNECTED);
@@ -164,7 +157,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void serviceWithoutCachesCausesNoEventsAndGetsNoConnection() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		CachingInstance gateway = this.cluster.start(Kind.WITHOUT_CACHES);
@@ -176,7 +168,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void evictionThatACrashHasLeftWithOneMemberReachesTheOther() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		this.cluster.start(Kind.CONNECTED);
@@ -191,7 +182,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void lastEvictionsOfAnInstanceArriveBeforeItStops() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		CachingInstance reader = this.cluster.start(Kind.CONNECTED);
@@ -201,7 +191,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void instanceThatStopsDuringAnOutageLeavesItsEvictionsWithTheOthers() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		this.cluster.start(Kind.CONNECTED);
@@ -217,7 +206,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void connectionsWithoutAKeyCarryNoMessageOfAnApplication() {
 		CachingInstance reader = this.cluster.start(Kind.CONNECTED);
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED, "membership.messages.allow-unprotected=true");
@@ -231,7 +219,6 @@ class EvictionTransportTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void newInstanceIsNotSentAClearFromBeforeItsStart() {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);
 		writer.cache("plain").clear();
@@ -243,7 +230,6 @@ class EvictionTransportTests {
 	}
 
 	@ParameterizedTest
-	@Tag("slow")
 	@EnumSource(names = { "CONNECTED", "UDP_ONLY" })
 	void derivedCacheIsFreshAfterBothCachesWereClearedForAnOutage(Kind kind) {
 		CachingInstance writer = this.cluster.start(Kind.CONNECTED);

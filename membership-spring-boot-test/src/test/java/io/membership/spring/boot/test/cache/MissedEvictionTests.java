@@ -173,6 +173,7 @@ class MissedEvictionTests {
 
 	@Test
 	void cachePutThatAnEvictionOvertakesIsNotStored() {
+		this.reader.withService();
 		startReaderAndLoad();
 		this.reader.context.getBean(CachedService.class).replace(1, () -> evictAndPass(1));
 		assertThat(this.reader.peek("plain", 1)).isNull();
@@ -180,11 +181,12 @@ class MissedEvictionTests {
 
 	@Test
 	void cachePutIsOvertakenByAnotherThreadButNotByItsOwn() {
-		CachedService service = this.writer.context.getBean(CachedService.class);
-		service.replace(1, () -> this.writer.cache("plain").evict(1));
-		assertThat(this.writer.peek("plain", 1)).isEqualTo(2);
-		service.replace(1, () -> onAnotherThread(() -> this.writer.cache("plain").evict(1)));
-		assertThat(this.writer.peek("plain", 1)).isNull();
+		start(this.reader.withService(), NO_WARM_UP);
+		CachedService service = this.reader.context.getBean(CachedService.class);
+		service.replace(1, () -> this.reader.cache("plain").evict(1));
+		assertThat(this.reader.peek("plain", 1)).isEqualTo(2);
+		service.replace(1, () -> onAnotherThread(() -> this.reader.cache("plain").evict(1)));
+		assertThat(this.reader.peek("plain", 1)).isNull();
 	}
 
 	@Test

@@ -17,7 +17,7 @@ class RandomCacheFaultTests {
 	static LongStream seeds() {
 		long first = Long.getLong("tests.cache-seed", 1);
 		return LongStream.range(first, first + Long.getLong("tests.cache-sequences",
-				Boolean.getBoolean("tests.exhaustive") ? 40 : Boolean.getBoolean("tests.all-seeds") ? 10 : 1));
+				Boolean.getBoolean("tests.exhaustive") ? 40 : Boolean.getBoolean("tests.all-seeds") ? 10 : 3));
 	}
 
 	@ParameterizedTest(name = "seed {0}")

@@ -9,16 +9,20 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the core and the auto-configuration of the release {@code f6d0a6e1}. Spring and
- * the classes of the tests are shared with the current code.
+ * Loads the core and the auto-configuration of a release. Spring and the classes of the
+ * tests are shared with the current code.
  */
 final class ReleasedStarterClassLoader extends URLClassLoader {
 
-	static final ReleasedStarterClassLoader INSTANCE = new ReleasedStarterClassLoader();
+	/** The release {@code f6d0a6e1}, the last that sends evictions only as events. */
+	static final ReleasedStarterClassLoader EVENTS_ONLY = new ReleasedStarterClassLoader("engines/06-f6d0a6e.jar",
+			"autoconfigure-f6d0a6e.jar");
 
-	private ReleasedStarterClassLoader() {
-		super(new URL[] { jar("engines/06-f6d0a6e.jar"), jar("autoconfigure-f6d0a6e.jar") },
-				ReleasedStarterClassLoader.class.getClassLoader());
+	static final ReleasedStarterClassLoader LATEST = new ReleasedStarterClassLoader("membership-core.jar",
+			"membership-spring-boot-autoconfigure.jar");
+
+	private ReleasedStarterClassLoader(String core, String autoConfiguration) {
+		super(new URL[] { jar(core), jar(autoConfiguration) }, ReleasedStarterClassLoader.class.getClassLoader());
 	}
 
 	private static URL jar(String name) {
