@@ -109,7 +109,7 @@
 			<!-- Mutation testing of cache eviction: see docs/maintainers/measuring.md -->
 			<id>mutation-caches</id>
 			<properties>
-				<mutation.classes>io.membership.*.CacheLoadTracker*,io.membership.*.CacheEvictionCoordinator,io.membership.*.CacheEvictionPublisher,io.membership.*.CacheEvictionReceiver,io.membership.*.CacheReplacement,io.membership.*.ReactiveTransactionEvictions*,io.membership.*.cache.Eviction*,io.membership.*.RecentEvictions*,io.membership.*.CacheKeyTypes,io.membership.*.MissedEvictionDetector</mutation.classes>
+				<mutation.classes>io.membership.*.autoconfigure.cache.*</mutation.classes>
 				<mutation.tests>io.membership.*.autoconfigure.cache.*Tests,io.membership.*.MissedEvictionTests,io.membership.*.EvictionTransportTests</mutation.tests>
 			</properties>
 			<dependencies>
@@ -148,7 +148,8 @@
 							<!-- The code and its tests without a virtual network are in the autoconfigure module -->
 							<crossModule>true</crossModule>
 							<additionalClasspathElements>${project.basedir}/../membership-spring-boot-autoconfigure/target/test-classes</additionalClasspathElements>
-							<excludedClasses>*Tests*</excludedClasses>
+							<!-- The tests and their fixtures, and the classes that cannot lose an eviction -->
+							<excludedClasses>*Tests*,*.ManualTime*,*.ReceivingInstance*,*.Recording*,*.RemoteSource,*RuntimeHints,*Properties,*.SecondLevelCacheCheck</excludedClasses>
 						</configuration>
 					</plugin>
 				</plugins>
