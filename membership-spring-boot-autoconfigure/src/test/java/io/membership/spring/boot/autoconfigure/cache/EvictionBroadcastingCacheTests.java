@@ -26,6 +26,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -412,6 +413,22 @@ class EvictionBroadcastingCacheTests {
 		forCacheable().put(KEY, "old");
 		put.afterReactiveTransaction(true);
 		assertThat(this.target.get(KEY)).isNull();
+	}
+
+	@Test
+	void replacementIsRemovedEverywhereIfTheOutcomeOfItsCommitIsUnknown() {
+		FailingCommitTransactionManager.run(new TransactionSystemException("lost"),
+				() -> forCachePut().put(KEY, "new"));
+		assertThat(this.target.get(KEY)).isNull();
+		then(this.publisher).should().add("prices", "i1");
+	}
+
+	@Test
+	void reactiveCommitSendsTheReplacementAgain() {
+		EvictionBroadcastingCache put = forCachePut();
+		put.put(KEY, "new");
+		put.afterReactiveTransaction(true);
+		then(this.publisher).should(times(2)).add("prices", "i1");
 	}
 
 	@Test

@@ -119,6 +119,7 @@ class EvictionCarrierTests {
 		AtomicInteger attempts = new AtomicInteger();
 		this.members.announcement = () -> attempts.incrementAndGet() == 3;
 		this.time.pass(1000);
+		assertThat(attempts).hasValue(3);
 		evict();
 		this.time.pass(1000);
 		assertThat(attempts).hasValue(3);

@@ -27,6 +27,11 @@ class EvictionLogTests {
 	}
 
 	@Test
+	void logAndItsBatchesNameTheirSource() {
+		assertThat(this.log.source()).isEqualTo(this.log.batchAfter(0, 0, 0).source()).isEqualTo(7);
+	}
+
+	@Test
 	void numbersContinueAfterAllEvictionsHaveExpired() {
 		append("prices", 0);
 		this.log.expire(30_000);

@@ -26,6 +26,7 @@ class HandedOutCachesTests {
 
 	@Test
 	void eachCacheThatAManagerKeepsIsRemembered() {
+		assertThat(this.caches.contains(this.manager, this.north)).isFalse();
 		handOut(this.manager, this.north);
 		assertThat(this.caches.contains(this.manager, this.south)).isFalse();
 		handOut(this.manager, this.south);

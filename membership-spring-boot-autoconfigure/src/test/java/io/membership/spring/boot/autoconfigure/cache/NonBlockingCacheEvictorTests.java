@@ -33,6 +33,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 /** Tests for {@link NonBlockingCacheEvictor}. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -161,6 +162,16 @@ class NonBlockingCacheEvictorTests {
 			.tags("cache", "prices", "reason", "blocked")
 			.counter()
 			.count()).isOne();
+	}
+
+	@Test
+	void callerRunsTheStepsIfNoThreadCanBeStarted() {
+		ClusterEventTracing tracing = mock(ClusterEventTracing.class, (call) -> {
+			throw new OutOfMemoryError("unable to create native thread");
+		});
+		new NonBlockingCacheEvictor((delay) -> Runnable::run, tracing, new CacheMeters(new StaticListableBeanFactory()))
+			.evictInOrder(List.of(step(target("prices", 1), true, this::note)));
+		assertThat(this.calls).containsExactly("prices/1");
 	}
 
 	@Test
