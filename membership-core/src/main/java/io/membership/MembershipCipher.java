@@ -10,8 +10,9 @@ public enum MembershipCipher {
 
 	/**
 	 * AES-256 in CBC mode with a fixed initialization vector. Use this cipher only for
-	 * clusters with Tarantool nodes, which require it. It hides the content from
-	 * eavesdroppers, but does not detect modified or replayed packets.
+	 * clusters with Tarantool nodes, which require it, and only in a trusted network. It
+	 * does not detect modified or replayed packets, and a host that can send packets to a
+	 * node can use that node to decrypt recorded ones.
 	 */
 	AES_256_CBC("aes-256-cbc"),
 

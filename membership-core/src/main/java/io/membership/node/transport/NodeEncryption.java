@@ -19,6 +19,8 @@ import io.membership.wire.PacketCodec;
 import io.membership.wire.encryption.PacketCipherContext;
 import io.membership.wire.encryption.SenderReplayCache;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds the encryption settings of a running node and the codec that applies them. Both
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * thread unless noted otherwise.
  */
 public final class NodeEncryption {
+
+	private static final Logger logger = LoggerFactory.getLogger(NodeEncryption.class);
 
 	private final PacketCipherContext context;
 
@@ -52,6 +56,7 @@ public final class NodeEncryption {
 		this.acceptedClusterTags = context.acceptedClusterTags();
 		this.settings = settings;
 		this.codec = createCodec(settings);
+		warnIfWeakerCipherIsNew(Encryption.NONE, settings);
 	}
 
 	/**
@@ -85,12 +90,28 @@ public final class NodeEncryption {
 		try {
 			onChanged.run();
 			this.peerCiphers.clear();
+			warnIfWeakerCipherIsNew(previousSettings, changed);
 		}
 		catch (InvalidPayloadException ex) {
 			this.settings = previousSettings;
 			this.codec = previousCodec;
 			throw ex;
 		}
+	}
+
+	private static void warnIfWeakerCipherIsNew(Encryption previous, Encryption current) {
+		List<MembershipCipher> weaker = weakerAcceptedCiphers(current);
+		if (!weakerAcceptedCiphers(previous).containsAll(weaker)) {
+			logger.warn(
+					"This node encrypts with {}, but also accepts {}, so a host without the key can still send it "
+							+ "packets. When all members use {}, remove 'membership.encryption.accept'.",
+					current.cipher(), weaker, current.cipher());
+		}
+	}
+
+	/** The ciphers are declared from the weakest to the strongest. */
+	private static List<MembershipCipher> weakerAcceptedCiphers(Encryption settings) {
+		return settings.accepted().stream().filter((cipher) -> cipher.compareTo(settings.cipher()) < 0).toList();
 	}
 
 	/** Records which cipher a sender used for the packet that was just decoded. */

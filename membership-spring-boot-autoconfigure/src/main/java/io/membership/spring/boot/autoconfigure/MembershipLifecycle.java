@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.membership.Encryption;
 import io.membership.InvalidPayloadException;
 import io.membership.MemberUri;
 import io.membership.Membership;
@@ -171,13 +172,13 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		AdvertisedHostValidator check = new AdvertisedHostValidator(this.platform);
 		List<InetAddress> resolved = check.addresses(self.host());
 		logger.info(
-				"Membership node started: bound={} advertised={} resolved={} seeds={} version={} commit={} cipher={}",
+				"Membership node started: bound={} advertised={} resolved={} seeds={} version={} commit={} cipher={}{}",
 				bound, self, resolved.stream().map(InetAddress::getHostAddress).toList(),
 				Stream
 					.concat(this.connectionDetails.getSeeds().stream(),
 							this.seedSources.stream().map((source) -> "(" + source + ")"))
 					.toList(),
-				LibraryBuild.VERSION, LibraryBuild.COMMIT, cipher);
+				LibraryBuild.VERSION, LibraryBuild.COMMIT, cipher, otherAcceptedCiphers());
 		if (!resolved.isEmpty() && resolved.stream().noneMatch(check::isOwn)) {
 			logger.warn("The advertised host {} does not resolve to an address of this machine, so other members "
 					+ "may be unable to reach this node. Correct 'membership.advertise.host', or make sure that"
@@ -191,9 +192,10 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		}
 		if (cipher == MembershipCipher.AES_256_CBC) {
 			logger.warn(
-					"Packets are encrypted with {}, which does not authenticate them. An attacker can replay "
-							+ "or alter packets. If no cluster member is a Tarantool server, set "
-							+ "'membership.encryption.cipher' to {}.",
+					"Packets are encrypted with {}, which does not authenticate them. A host that can send packets to "
+							+ "this node can replay, alter and decrypt recorded ones, so the network must be trusted. "
+							+ "If no cluster member is a Tarantool server, set 'membership.encryption.cipher' to {}, "
+							+ "and then rotate the key.",
 					MembershipCipher.AES_256_CBC, MembershipCipher.AES_256_GCM);
 		}
 		if (cipher == MembershipCipher.AES_256_CBC && this.membership.options().extensions().isEmpty()) {
@@ -201,6 +203,15 @@ public final class MembershipLifecycle implements SmartLifecycle {
 				.warn("This node uses Tarantool's cipher without protocol extensions. It reports Tarantool nodes as dead "
 						+ "after its own timeout, which can cause a Cartridge failover. Set 'membership.extensions.enabled' to true.");
 		}
+	}
+
+	private String otherAcceptedCiphers() {
+		Encryption encryption = this.membership.encryption();
+		List<MembershipCipher> others = encryption.accepted()
+			.stream()
+			.filter((cipher) -> cipher != encryption.cipher())
+			.toList();
+		return others.isEmpty() ? "" : " accept=" + others;
 	}
 
 	private static String formatAddress(InetSocketAddress address) {

@@ -1,7 +1,10 @@
 package io.membership.spring.boot.autoconfigure.internal.node;
 
+import io.membership.Encryption;
 import io.membership.Membership;
+import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 
@@ -56,9 +59,22 @@ public final class NodePropertyRefresher {
 		MembershipProperties properties = MembershipPropertyBinder.rebind(this.environment, "membership",
 				MembershipProperties.class, MembershipProperties::getPayload, this.applied.payload());
 		RefreshableSettings updated = RefreshableSettings.of(properties, this.optionsFactory);
+		requireKeyUnlessSwitchedOff(updated.encryption(), properties.getEncryption().getCipher());
 		new NodeSettingsUpdate(this.membership, this.applied, updated).apply();
 		this.applied = updated;
 		this.restartProperties.warnIfChanged();
+	}
+
+	/** A key can be missing by accident, as while its secret file is replaced. */
+	private void requireKeyUnlessSwitchedOff(Encryption updated, MembershipCipher cipher) {
+		boolean endsEncryption = this.membership.isEncrypted() && !updated.isOn()
+				&& !updated.equals(this.applied.encryption());
+		if (endsEncryption && cipher != MembershipCipher.NONE) {
+			throw new InvalidMembershipPropertyException("membership.encryption.key", null,
+					"The refresh found no key, but this node is encrypted",
+					"Restore the key, and refresh again. To switch encryption off, set "
+							+ "'membership.encryption.cipher' to 'none'.");
+		}
 	}
 
 }
