@@ -6,6 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.membership.EncryptionKey;
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
@@ -32,6 +35,13 @@ public final class IgnoredKeyCheck {
 	private static final Pattern MAY_MEAN_KEY = Pattern
 		.compile("membership(?:key|secret|password|cookie|encrypt(?:ion)?)");
 
+	/**
+	 * Matches a key that is indented wrongly, below a prefix of this starter or of Spring
+	 * Boot. Any other prefix belongs to the application.
+	 */
+	private static final Pattern MISPLACED = Pattern.compile("(?i)\ufeff?(?=.*membership)"
+			+ "(?:membership|spring|management|server|logging|info)[._](?:.*[._])?encryption[._]keys?(?:\\[\\d+]|_\\d+_?)?");
+
 	private IgnoredKeyCheck() {
 	}
 
@@ -50,12 +60,17 @@ public final class IgnoredKeyCheck {
 
 	private static void check(String name, PropertySource<?> source, ConfigurableEnvironment environment,
 			PropertyNameChecker names) {
+		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
+		// The variable MEMBERSHIP_CARD_ENCRYPTION_KEY also sets
+		// membership.card.encryption-key
+		if (isMisplaced(name)) {
+			requireNoKey(name, source.getProperty(name), environment, isVariable && NAME.matcher(name).lookingAt());
+		}
 		Matcher match = NAME.matcher(name);
 		if (!match.lookingAt()) {
 			return;
 		}
 		String lowerCase = match.group(2).toLowerCase(Locale.ROOT);
-		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
 		if (match.group(2).equals(name) && names.isKnown(lowerCase, isVariable)) {
 			return;
 		}
@@ -63,13 +78,33 @@ public final class IgnoredKeyCheck {
 		boolean isAmbiguous = MAY_MEAN_KEY.matcher(letters).matches();
 		if (isAmbiguous || MEANS_KEY.matcher(letters).matches()
 				|| String.valueOf(names.findSimilarProperty(lowerCase, isVariable)).startsWith(KEY)) {
-			String value = environment.resolvePlaceholders(Objects.toString(source.getProperty(name), ""));
-			if (isAmbiguous ? value.startsWith("base64:") : !value.isBlank()) {
-				throw new InvalidMembershipPropertyException(match.group(1), null,
-						"It seems to be the encryption key, but it is unknown, so the node would run without encryption",
-						"Set '" + KEY + "' instead, or remove it to run without encryption.");
-			}
+			requireNoKey(match.group(1), source.getProperty(name), environment,
+					isAmbiguous && !isBesideEmptyGroup(source));
 		}
+	}
+
+	private static boolean isBesideEmptyGroup(PropertySource<?> source) {
+		return "".equals(source.getProperty("membership.encryption"));
+	}
+
+	/** Returns whether a name is that of the key, but at the wrong level. */
+	static boolean isMisplaced(String name) {
+		return MISPLACED.matcher(name).matches()
+				&& !name.replace('_', '.').regionMatches(true, 0, KEY, 0, KEY.length());
+	}
+
+	private static void requireNoKey(String name, @Nullable Object value, ConfigurableEnvironment environment,
+			boolean isAmbiguous) {
+		String text = environment.resolvePlaceholders(Objects.toString(value, ""));
+		if (isAmbiguous ? text.startsWith(EncryptionKey.BASE64) : !text.isBlank()) {
+			throw failure(name);
+		}
+	}
+
+	static InvalidMembershipPropertyException failure(String name) {
+		return new InvalidMembershipPropertyException(name, null,
+				"It seems to be the encryption key, but the node does not read its key from there",
+				"Set '" + KEY + "' instead, and check its indentation in YAML. To run without encryption, remove it.");
 	}
 
 }

@@ -132,8 +132,21 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	@Override
 	public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 			Object result) {
+		if (isOwnedByLibrary(name) && ENCRYPTION.equals(name) && isEmptyGroup(target, result)) {
+			throw new InvalidMembershipPropertyException(name.toString(), null,
+					"It is empty, so the key may be indented too little",
+					"Set 'membership.encryption.key', and indent 'key' below 'encryption' in YAML. Or remove the "
+							+ "empty group.");
+		}
 		return super.onSuccess(name, target, context,
 				isOwnedByLibrary(name) ? normalize(name, context, result) : result);
+	}
+
+	/**
+	 * For an empty value, Spring Boot creates a new instance, which it then cannot set.
+	 */
+	private static boolean isEmptyGroup(Bindable<?> target, Object result) {
+		return target.getValue() != null && !result.equals(target.getValue().get());
 	}
 
 	private Object normalize(ConfigurationPropertyName name, BindContext context, Object result) {
@@ -373,6 +386,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	 */
 	private static InvalidMembershipPropertyException unexpectedMapFailure(ConfigurationProperty property,
 			Exception error) {
+		if (IgnoredKeyCheck.isMisplaced(property.getName().toString())) {
+			return IgnoredKeyCheck.failure(property.getName().toString());
+		}
 		boolean isSecret = isSecret(property.getName());
 		return new InvalidMembershipPropertyException(property.getName().toString(),
 				isSecret ? null : String.valueOf(property.getValue()),

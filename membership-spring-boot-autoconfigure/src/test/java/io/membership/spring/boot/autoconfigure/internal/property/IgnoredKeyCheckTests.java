@@ -26,15 +26,19 @@ class IgnoredKeyCheckTests {
 		assertRejects(name);
 	}
 
-	@Test
-	void misspelledVariableIsRejected() {
-		addVariable("MEMBERSHIP_ENCRYPTON_KEY");
-		assertRejects("MEMBERSHIP_ENCRYPTON_KEY");
+	@ParameterizedTest
+	@ValueSource(
+			strings = { "MEMBERSHIP_ENCRYPTON_KEY", "MEMBERSHIP_ENCRYPTIONKEY", "SERVER_MEMBERSHIP_ENCRYPTION_KEY" })
+	void misspelledVariableIsRejected(String name) {
+		addVariable(name);
+		assertRejects(name);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "membership.encrypt.passphrase", "membership.encryption.secret", "membership.gossip-key",
-			"membership.aes-key-path", "membership.shared-keys[0]", "spring.cloud.membership.encryption.key" })
+			"membership.aes-key-path", "membership.shared-keys[0]", "spring.cloud.membership.encryption.key",
+			"membership.encryption.password", "membership.cluster-cookie", "membership.cluster-key",
+			"membership.security.key", "membership.encryption.shared-key", "membership.encryption.key-file" })
 	void otherNameForTheKeyIsRejected(String name) {
 		this.environment.setProperty(name, PASSPHRASE);
 		assertRejects(name);
@@ -53,6 +57,58 @@ class IgnoredKeyCheckTests {
 		assertAccepts();
 		this.environment.setProperty("secret", "base64:AAAA");
 		assertRejects("membership.secret");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "membership.advertise.encryption.key", "membership.payload.encryption.key",
+			"membership.membership.encryption.key", "membership.dashboard.encryption.keys[0]",
+			"management.membership.encryption.key", "server.membership.encryption.keys",
+			"logging.membership.encryption.key", "info.membership.encryption.key",
+			"spring.application.membership.encryption.key" })
+	void keyAtAnotherLevelOfTheStarterOrOfSpringBootIsRejected(String name) {
+		this.environment.setProperty(name, PASSPHRASE);
+		assertRejects(name);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "shop.membership.encryption.key", "membership-cards.encryption.key", "encryption.key",
+			"spring.datasource.encryption.key", "springfield.membership.encryption.key",
+			"membership.card.encryption-key", "management.membership.encryption.key-size",
+			"membership.encryption.key-size", "membership.cookie", "membership.key" })
+	void propertyOfTheApplicationIsAccepted(String name) {
+		this.environment.setProperty(name, PASSPHRASE);
+		assertAccepts();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "membership.key", "membership.cookie", "membership.encryption" })
+	void rawKeyUnderAnAmbiguousNameIsRejected(String name) {
+		this.environment.setProperty(name, "base64:AAAA");
+		assertRejects(name);
+	}
+
+	@Test
+	void passphraseBesideAnEmptyGroupIsRejected() {
+		this.environment.withProperty("membership.encryption", "").setProperty("membership.key", PASSPHRASE);
+		assertRejects("membership.key");
+	}
+
+	@Test
+	void variableThatMayBeTheApplicationsIsRejectedOnlyWithARawKey() {
+		addVariable("MEMBERSHIP_CARD_ENCRYPTION_KEY");
+		assertAccepts();
+		this.environment.getPropertySources()
+			.addFirst(new SystemEnvironmentPropertySource("raw",
+					Map.of("MEMBERSHIP_CARD_ENCRYPTION_KEY", "base64:AAAA")));
+		assertRejects("MEMBERSHIP_CARD_ENCRYPTION_KEY");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "${unset:}" })
+	void emptyValueIsAccepted(String value) {
+		this.environment.withProperty("membership.encryption-key", value)
+			.setProperty("server.membership.encryption.key", value);
+		assertAccepts();
 	}
 
 	@Test
