@@ -14,6 +14,8 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A secret that all members of an encrypted cluster share: either 32 raw bytes or a
@@ -51,6 +53,8 @@ public final class EncryptionKey {
 	 * the keys of common passphrases. A key of 32 random bytes avoids that risk.
 	 */
 	private static final byte[] SALT = "membership encryption key 1".getBytes(StandardCharsets.US_ASCII);
+
+	private static final Logger logger = LoggerFactory.getLogger(EncryptionKey.class);
 
 	private final byte[] secret;
 
@@ -99,7 +103,11 @@ public final class EncryptionKey {
 	}
 
 	/**
-	 * Creates a key from bytes.
+	 * Creates a key from bytes. Pass exactly {@value #LENGTH} bytes if they are random.
+	 * <p>
+	 * {@link MembershipCipher#AES_256_GCM} reads a passphrase as UTF-8, and replaces each
+	 * invalid sequence with one fixed character. A binary key of any other length
+	 * therefore loses much of its strength, and its first use logs a warning.
 	 * @param key the key material. Exactly 32 bytes are used as a raw key, and any other
 	 * length as a passphrase.
 	 * @return the key
@@ -129,7 +137,14 @@ public final class EncryptionKey {
 	 */
 	public synchronized byte[] toMasterKey() {
 		if (this.masterKey == null) {
-			this.masterKey = deriveKey(new String(this.secret, StandardCharsets.UTF_8).toCharArray());
+			String passphrase = new String(this.secret, StandardCharsets.UTF_8);
+			if (!Arrays.equals(passphrase.getBytes(StandardCharsets.UTF_8), this.secret)) {
+				logger
+					.warn("An encryption key of {} bytes is not valid UTF-8. {} reads it as a passphrase and loses its "
+							+ "invalid bytes, so the key is much weaker than its length. Rotate to a key of exactly {} "
+							+ "random bytes.", this.secret.length, MembershipCipher.AES_256_GCM, LENGTH);
+			}
+			this.masterKey = deriveKey(passphrase.toCharArray());
 		}
 		return this.masterKey.clone();
 	}

@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,6 +22,19 @@ class EncryptionKeyTests {
 	private static final String DERIVED_KEY = "0806fdd1de5f9de23cd355ddcdcb1e30701a181d3b86d56cff0a7e42853f4028";
 
 	private static final String FINGERPRINT_OF_ZEROS = "2c3767ec";
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(EncryptionKey.class);
+
+	@Test
+	void binaryKeyOfAnotherLengthKeepsItsLossyDerivationAndWarnsOnce() {
+		EncryptionKey binary = EncryptionKey.ofBytes(new byte[] { 'a', (byte) 0xff });
+		binary.toByteArray();
+		assertThat(this.log.warnings()).as("Tarantool's cipher loses nothing").isEmpty();
+		assertThat(binary.fingerprint()).as("the fingerprint of 'a' and U+FFFD").isEqualTo("518f398d");
+		binary.toMasterKey();
+		assertThat(this.log.warnings()).singleElement().asString().contains("2 bytes", "exactly 32 random bytes");
+	}
 
 	@Test
 	void shortPassphraseIsLeftPaddedWithSpaces() {
