@@ -526,7 +526,9 @@ public final class MembershipBuilder {
 	/**
 	 * Queries the seeds for members without joining the cluster. This process never
 	 * appears in a member list. The method blocks until a matching member is found or the
-	 * timeout expires. Seed providers are not used.
+	 * timeout expires. Seed providers are not used. With
+	 * {@link MembershipCipher#AES_256_GCM}, only responses that a seed has sent after
+	 * this call began are accepted.
 	 * <p>
 	 * The lookup uses an ephemeral port and the configured transport. Behind NAT,
 	 * responses may not reach an ephemeral port. As a fallback, the lookup also tries to

@@ -7,10 +7,12 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,10 @@ import org.slf4j.LoggerFactory;
  * <li>It binds the node's own port, if that port is free, and writes the advertised URI
  * as the sender address. This works through a port that a container publishes.</li>
  * </ol>
+ * <p>
+ * A response counts only if a {@link LookupChallenge} has proven it to be new. A seed
+ * first pings the client to validate its address, and the client sends the challenge
+ * before its ACK, so the proof usually takes no further round trip.
  */
 public final class SeedMemberListClient implements AutoCloseable {
 
@@ -70,11 +76,16 @@ public final class SeedMemberListClient implements AutoCloseable {
 	 */
 	private static final int ROUNDS_PER_FALLBACK = 3;
 
+	/** The maximum number of ephemeral ports that one lookup uses. */
+	private static final int MAX_EPHEMERAL_PORTS = 4;
+
 	private final SeedClientSettings settings;
 
 	private final PacketCipherContext encryptionContext;
 
 	private final PacketCodec codec;
+
+	private final LookupChallenge challenge;
 
 	private final @Nullable InetAddress bindAddress;
 
@@ -83,7 +94,8 @@ public final class SeedMemberListClient implements AutoCloseable {
 	/** The only thread that may use the codec, the sockets and the mutable fields. */
 	private final ProtocolThread loop;
 
-	private final SeedClientSocket ephemeralSocket;
+	/** The sockets with an ephemeral port, of which the last sends the requests. */
+	private final Deque<SeedClientSocket> ephemeralSockets = new ConcurrentLinkedDeque<>();
 
 	private final Map<MemberUri, Rumor> knownMembers = new ConcurrentSkipListMap<>();
 
@@ -99,6 +111,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 
 	private int unansweredRounds;
 
+	/** Whether a response without a proof has arrived since the last round. */
+	private boolean hasUnprovenResponse;
+
 	/**
 	 * Creates a client.
 	 * @param settings the seeds and how to reach them
@@ -111,9 +126,11 @@ public final class SeedMemberListClient implements AutoCloseable {
 		// recipient's URI to encrypt a packet only if the recipient is a member. This
 		// client is not a member, so the seed ignores the URI.
 		MemberUri self = Objects.requireNonNullElse(settings.advertised(), MemberUri.of("localhost", 0));
+		SecureRandom random = new SecureRandom();
 		this.encryptionContext = new PacketCipherContext(settings.clusterName(), settings.acceptedNames(), () -> self,
-				new SecureRandom(), new SenderReplayCache(), Platform.REAL::wallMicros, System::nanoTime);
+				random, new SenderReplayCache(), Platform.REAL::wallMicros, System::nanoTime);
 		this.codec = PacketCodec.of(settings.encryption(), this.encryptionContext);
+		this.challenge = new LookupChallenge(this.codec, random.nextLong());
 		this.seeds = new SeedAddressResolver(settings.seeds(), names);
 		DatagramPort socket;
 		try {
@@ -138,7 +155,7 @@ public final class SeedMemberListClient implements AutoCloseable {
 			socket.close();
 			throw ex;
 		}
-		this.ephemeralSocket = new SeedClientSocket(this.loop, socket, this::receive);
+		this.ephemeralSockets.add(new SeedClientSocket(this.loop, socket, this::receive));
 	}
 
 	/**
@@ -184,6 +201,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 		this.queriedSeeds = addresses;
 		if (!addresses.isEmpty() && this.knownMembers.isEmpty()) {
 			this.unansweredRounds++;
+			if (this.hasUnprovenResponse && this.unansweredRounds % ROUNDS_PER_FALLBACK == 0) {
+				changeEphemeralPort();
+			}
 		}
 		int fallbacks = (this.unansweredRounds - 1) / ROUNDS_PER_FALLBACK;
 		MembershipTransport transport = this.settings.transport();
@@ -193,22 +213,41 @@ public final class SeedMemberListClient implements AutoCloseable {
 		if (transport == MembershipTransport.TCP || (transport == MembershipTransport.AUTO && fallbacks >= 2)) {
 			addresses.forEach((seed) -> query(seed, true, fallbacks));
 		}
+		this.hasUnprovenResponse = false;
+	}
+
+	/**
+	 * Makes the seeds validate this client again. Behind NAT, only their PING reveals the
+	 * address that the challenge must name, and they omit it for an address that they
+	 * have validated before.
+	 */
+	private void changeEphemeralPort() {
+		try {
+			if (this.ephemeralSockets.size() < MAX_EPHEMERAL_PORTS) {
+				DatagramPort socket = Platform.REAL.bind(this.bindAddress, 0, 1);
+				this.ephemeralSockets.add(new SeedClientSocket(this.loop, socket, this::receive));
+			}
+		}
+		catch (IOException ex) {
+			logger.debug("Cannot bind another port to query the seeds: {}", ex.toString());
+		}
 	}
 
 	private void query(InetSocketAddress seed, boolean byTcp, int fallbacks) {
-		int port = this.ephemeralSocket.localAddress().getPort();
+		SeedClientSocket ephemeralSocket = this.ephemeralSockets.getLast();
+		int port = ephemeralSocket.localAddress().getPort();
 		InetAddress source = sourceAddressFor(seed);
 		if (source == null) {
 			return;
 		}
 		MemberUri local = MemberUri.of(new InetSocketAddress(source, port));
-		request(this.ephemeralSocket, local, seed, byTcp);
+		request(ephemeralSocket, local, seed, byTcp);
 		MemberUri advertised = this.settings.advertised();
 		if (advertised == null) {
 			return;
 		}
 		if (fallbacks >= 1 && !byTcp && !advertised.host().equals(local.host())) {
-			request(this.ephemeralSocket, MemberUri.of(advertised.host(), port), seed, false);
+			request(ephemeralSocket, MemberUri.of(advertised.host(), port), seed, false);
 		}
 		SeedClientSocket nodeSocket = (fallbacks >= 3) ? bindNodePort() : null;
 		if (nodeSocket != null) {
@@ -217,6 +256,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 	}
 
 	private void request(SeedClientSocket endpoint, MemberUri sender, InetSocketAddress seed, boolean byTcp) {
+		if (this.hasUnprovenResponse) {
+			endpoint.send(this.codec.encode(this.challenge.create(sender, Platform.REAL.wallMicros())), seed, byTcp);
+		}
 		endpoint.send(this.codec.encode(new Message.SyncRequest(sender, List.of(), List.of())), seed, byTcp);
 	}
 
@@ -253,11 +295,16 @@ public final class SeedMemberListClient implements AutoCloseable {
 		if (!(this.codec.decode(packet, length) instanceof PacketDecodeResult.Success decoded)) {
 			return false;
 		}
-		if (decoded.message() instanceof Message.Ping ping) {
+		if (decoded.message() instanceof Message.Ping ping && !this.challenge.acceptIfReturned(ping)) {
 			acknowledge(ping.data(), endpoint, from, byTcp);
 		}
 		else if (decoded.message() instanceof Message.SyncAck response) {
-			merge(response.entries());
+			if (this.challenge.isLastPacketNew()) {
+				merge(response.entries());
+			}
+			else {
+				this.hasUnprovenResponse = true;
+			}
 		}
 		return true;
 	}
@@ -275,8 +322,12 @@ public final class SeedMemberListClient implements AutoCloseable {
 		if (target == null || !isOfThisCluster(ping)) {
 			return;
 		}
-		Message ack = new Message.Ack(target, ping.withAnsweredAt(Platform.REAL.wallMicros()), List.of());
+		long now = Platform.REAL.wallMicros();
+		Message ack = new Message.Ack(target, ping.withAnsweredAt(now), List.of());
 		for (InetSocketAddress to : (!byTcp || this.queriedSeeds.contains(from)) ? Set.of(from) : this.queriedSeeds) {
+			if (!this.challenge.isLastPacketNew()) {
+				endpoint.send(this.codec.encode(this.challenge.create(target, now)), to, byTcp);
+			}
 			endpoint.send(this.codec.encode(ack), to, byTcp);
 		}
 	}
@@ -312,7 +363,7 @@ public final class SeedMemberListClient implements AutoCloseable {
 	@Override
 	public void close() {
 		this.loop.close();
-		this.ephemeralSocket.close();
+		this.ephemeralSockets.forEach(SeedClientSocket::close);
 		SeedClientSocket nodeSocket = this.nodePortSocket;
 		if (nodeSocket != null) {
 			nodeSocket.close();

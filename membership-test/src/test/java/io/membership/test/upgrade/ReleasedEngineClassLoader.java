@@ -65,14 +65,24 @@ public final class ReleasedEngineClassLoader extends URLClassLoader {
 		}
 	}
 
+	/** Starts a node without seeds on this engine, with a real socket on loopback. */
+	VersionIndependentNode startOnLoopback(String cipher, String key) throws ReflectiveOperationException {
+		Consumer<String> ignore = (suspicion) -> {
+		};
+		return (VersionIndependentNode) application().newInstance(null, "default", "", cipher, key, Map.of(), ignore);
+	}
+
+	private Constructor<?> application() throws ClassNotFoundException {
+		return loadClass(UpgradeTestApplication.class.getName()).getConstructors()[0];
+	}
+
 	/**
 	 * Starts the {@link UpgradeTestApplication} on this engine.
 	 * @param platform the host, as a type of the current version
 	 */
 	VersionIndependentNode start(Object platform, String clusterName, String seed, String cipher, String key,
 			Map<String, Object> payload, Consumer<String> onSuspicion) throws ReflectiveOperationException {
-		Constructor<?> application = loadClass(UpgradeTestApplication.class.getName()).getConstructors()[0];
-		return (VersionIndependentNode) application.newInstance(CrossVersionAdapter.translate(platform, this),
+		return (VersionIndependentNode) application().newInstance(CrossVersionAdapter.translate(platform, this),
 				clusterName, seed, cipher, key, payload, onSuspicion);
 	}
 

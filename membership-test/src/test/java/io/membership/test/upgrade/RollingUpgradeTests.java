@@ -3,6 +3,7 @@ package io.membership.test.upgrade;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import io.membership.AskResult;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
+import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
@@ -77,6 +79,59 @@ class RollingUpgradeTests {
 	@Test
 	void encryptedClusterOfAllReleasesIsUpgraded() throws ReflectiveOperationException {
 		upgradeOneNodeAtATime(releases.size(), "orders", "AES_256_GCM", "k".repeat(32));
+	}
+
+	@Test
+	void encryptedLookupFindsASeedOfEachRelease() throws ReflectiveOperationException {
+		String key = "k".repeat(32);
+		for (ReleasedEngineClassLoader release : releases) {
+			VersionIndependentNode seed = release.startOnLoopback("AES_256_GCM", key);
+			try {
+				String uri = seed.members().keySet().iterator().next();
+				List<Member> found = Membership.builder()
+					.bindAddress("127.0.0.1")
+					.encryptionKey(EncryptionKey.ofBytes(key.getBytes(StandardCharsets.US_ASCII)))
+					.seeds(uri)
+					.find((member) -> true, Duration.ofSeconds(30));
+				assertThat(found).as(release.getName()).map((member) -> member.uri().toString()).containsExactly(uri);
+				assertThat(seed.members()).as(release.getName()).hasSize(1);
+			}
+			finally {
+				seed.stop();
+			}
+		}
+	}
+
+	@Test
+	void cipherIsChangedAndKeyIsRotatedBesideTheLatestRelease() throws ReflectiveOperationException {
+		String cbc = "AES_256_CBC";
+		String gcm = "AES_256_GCM";
+		String old = "k".repeat(32);
+		String next = "n".repeat(32);
+		for (int i = 0; i < 2; i++) {
+			this.instances.add(releases.get(releases.size() - 1)
+				.start(this.network.host("old-" + i), "default", "old-0:3301", cbc, old, Map.of(),
+						this.suspicions::add));
+			this.instances.add(new UpgradeTestApplication(this.network.host("new-" + i), "default", "old-0:3301", cbc,
+					old, Map.of(), this.suspicions::add));
+		}
+		setEncryptionInTurn(cbc, gcm, old);
+		setEncryptionInTurn(gcm, cbc, old);
+		setEncryptionInTurn(gcm, gcm, old);
+		setEncryptionInTurn(gcm, gcm, old, next);
+		setEncryptionInTurn(gcm, gcm, next, old);
+		setEncryptionInTurn(gcm, gcm, next);
+		this.network.run(Duration.ofSeconds(10));
+		assertThat(this.suspicions).isEmpty();
+		assertThat(this.instances).allSatisfy((node) -> assertThat(node.members()).hasSize(4));
+		this.instances.forEach(VersionIndependentNode::stop);
+	}
+
+	private void setEncryptionInTurn(String cipher, String accepted, String... keys) {
+		for (VersionIndependentNode node : this.instances) {
+			this.network.run(Duration.ofSeconds(4));
+			node.setEncryption(cipher, accepted, List.of(keys));
+		}
 	}
 
 	@ParameterizedTest

@@ -3,6 +3,7 @@ package io.membership.test.upgrade;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -37,7 +38,7 @@ public final class UpgradeTestApplication implements VersionIndependentNode {
 	 * Starts the node, with lifelines (idle TCP connections for crash detection) if the
 	 * engine supports them.
 	 * @param platform a {@link Platform} from the class loader of this application's
-	 * engine
+	 * engine, or {@code null} for a real socket on loopback
 	 * @param clusterName the cluster name
 	 * @param seed the URI of the seed, which may be this node
 	 * @param cipher the name of a {@link MembershipCipher}
@@ -45,15 +46,17 @@ public final class UpgradeTestApplication implements VersionIndependentNode {
 	 * @param payload the metadata of the node
 	 * @param onSuspicion called whenever a member becomes suspect or dead
 	 */
-	public UpgradeTestApplication(Object platform, String clusterName, String seed, String cipher, String key,
+	public UpgradeTestApplication(@Nullable Object platform, String clusterName, String seed, String cipher, String key,
 			Map<String, Object> payload, Consumer<String> onSuspicion) {
-		MembershipBuilder builder = Membership.builder()
-			.platform((Platform) platform)
-			.clusterName(clusterName)
-			.seeds(seed);
+		MembershipBuilder builder = Membership.builder().clusterName(clusterName);
+		if (platform != null) {
+			builder.platform((Platform) platform).seeds(seed);
+		}
+		else {
+			builder.bindAddress("127.0.0.1").advertisedHost("127.0.0.1").port(0);
+		}
 		if (!cipher.equals(MembershipCipher.NONE.name())) {
-			builder.encryption(Encryption.of(MembershipCipher.valueOf(cipher), KEYS.computeIfAbsent(key,
-					(bytes) -> EncryptionKey.ofBytes(bytes.getBytes(StandardCharsets.ISO_8859_1)))));
+			builder.encryption(Encryption.of(MembershipCipher.valueOf(cipher), key(key)));
 		}
 		if (Stream.of(MembershipOptions.class.getMethods())
 			.anyMatch((method) -> method.getName().equals("lifelines"))) {
@@ -67,6 +70,19 @@ public final class UpgradeTestApplication implements VersionIndependentNode {
 			}
 		});
 		this.membership = builder.start();
+	}
+
+	private static EncryptionKey key(String text) {
+		return KEYS.computeIfAbsent(text,
+				(bytes) -> EncryptionKey.ofBytes(bytes.getBytes(StandardCharsets.ISO_8859_1)));
+	}
+
+	@Override
+	public void setEncryption(String cipher, String accepted, List<String> keys) {
+		this.membership.setEncryption(Encryption
+			.of(MembershipCipher.valueOf(cipher),
+					keys.stream().map(UpgradeTestApplication::key).toArray(EncryptionKey[]::new))
+			.accepting(Set.of(MembershipCipher.valueOf(accepted))));
 	}
 
 	@Override

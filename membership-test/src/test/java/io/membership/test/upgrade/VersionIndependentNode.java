@@ -1,5 +1,6 @@
 package io.membership.test.upgrade;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -28,6 +29,14 @@ public interface VersionIndependentNode {
 	void publish(String name);
 
 	/** Leaves the cluster gracefully and stops the node. */
+	/**
+	 * Replaces the encryption settings.
+	 * @param cipher the name of the cipher for outgoing packets
+	 * @param accepted the name of a further accepted cipher
+	 * @param keys the key ring, with one character per byte
+	 */
+	void setEncryption(String cipher, String accepted, List<String> keys);
+
 	void stop();
 
 }
