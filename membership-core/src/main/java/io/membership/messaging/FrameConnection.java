@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.membership.net.ByteStream;
+import io.membership.wire.encryption.ClockJumpDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,8 @@ final class FrameConnection {
 
 	private final Supplier<ConnectionKeys> keys;
 
+	private final ClockJumpDetector clock;
+
 	private final Endpoint endpoint;
 
 	private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
@@ -62,10 +65,12 @@ final class FrameConnection {
 
 	private boolean isClosed;
 
-	FrameConnection(MessageThread thread, Handshake handshake, Supplier<ConnectionKeys> keys, Endpoint endpoint) {
+	FrameConnection(MessageThread thread, Handshake handshake, Supplier<ConnectionKeys> keys, ClockJumpDetector clock,
+			Endpoint endpoint) {
 		this.thread = thread;
 		this.handshake = handshake;
 		this.keys = keys;
+		this.clock = clock;
 		this.endpoint = endpoint;
 		this.unwritten = handshake.firstBytes();
 	}
@@ -221,6 +226,7 @@ final class FrameConnection {
 
 	/** Fills a buffer with records, and returns whether the endpoint may have more. */
 	private boolean fill(ByteBuffer records, RecordCipher writer) throws IOException {
+		requireUnusedNonces(writer);
 		rekeyIfNeeded(records, writer);
 		ByteBuffer frames = this.thread.buffers().frames();
 		boolean hasMore = true;
@@ -241,6 +247,16 @@ final class FrameConnection {
 			}
 		}
 		return hasMore;
+	}
+
+	/**
+	 * Ends an encrypted connection after a clock jump. A {@code REKEY} would not help: it
+	 * needs a nonce of the old key, and each restored process derives the same next key.
+	 */
+	private void requireUnusedNonces(RecordCipher writer) throws IOException {
+		if (writer.fingerprint() != null && this.clock.hasJumped()) {
+			throw new IOException("The clock has jumped, so a connection with new keys replaces this one");
+		}
 	}
 
 	/** Switches to this node's primary key, without interrupting the messages. */

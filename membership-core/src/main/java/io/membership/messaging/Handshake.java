@@ -4,7 +4,6 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +28,13 @@ final class Handshake {
 
 	private final Set<Long> acceptedClusterTags;
 
-	private final byte[] ownRandom = new byte[RANDOM_BYTES];
+	private final byte[] ownRandom;
 
-	Handshake(boolean isClient, RandomGenerator random, long clusterTag, Set<Long> acceptedClusterTags) {
+	Handshake(boolean isClient, byte[] ownRandom, long clusterTag, Set<Long> acceptedClusterTags) {
 		this.isClient = isClient;
 		this.clusterTag = clusterTag;
 		this.acceptedClusterTags = acceptedClusterTags;
-		random.nextBytes(this.ownRandom);
+		this.ownRandom = ownRandom;
 	}
 
 	boolean isClient() {

@@ -4,6 +4,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import io.membership.wire.encryption.ClockJumpDetector;
+
 /**
  * The parts that all connections of one run of a node share.
  *
@@ -16,15 +18,21 @@ import java.util.random.RandomGenerator;
  * @param incomingBudget the memory for received ones
  * @param counters the statistics
  * @param nanoTime the monotonic clock
+ * @param wallMicros the wall clock
  * @param random the secure source of handshake numbers and ids
  */
 record MessageContext(MessageThread thread, MessageNetwork network, ReadableMembers members,
 		ReceiverDirectory directory, Supplier<ConnectionKeys> keys, ByteBudget outgoingBudget,
-		ByteBudget incomingBudget, MessageCounters counters, LongSupplier nanoTime, Supplier<RandomGenerator> random) {
+		ByteBudget incomingBudget, MessageCounters counters, LongSupplier nanoTime, LongSupplier wallMicros,
+		Supplier<RandomGenerator> random) {
 
 	FrameConnection createConnection(boolean isClient, FrameConnection.Endpoint endpoint) {
-		return new FrameConnection(this.thread, new Handshake(isClient, this.random.get(), this.network.clusterTag(),
-				this.network.acceptedClusterTags()), this.keys, endpoint);
+		ClockJumpDetector clock = new ClockJumpDetector(this.wallMicros, this.nanoTime);
+		byte[] ownRandom = new byte[Handshake.RANDOM_BYTES];
+		clock.fillSalt(ownRandom, this.random.get());
+		return new FrameConnection(this.thread,
+				new Handshake(isClient, ownRandom, this.network.clusterTag(), this.network.acceptedClusterTags()),
+				this.keys, clock, endpoint);
 	}
 
 }

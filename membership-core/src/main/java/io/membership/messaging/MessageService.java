@@ -164,8 +164,8 @@ public final class MessageService implements Messages {
 		this.handlerWorkers.keepIdleWorkers(true);
 		this.replyWorkers.keepIdleWorkers(true);
 		this.router.set(new MessageRouter(new MessageContext(thread, network, this.members, this.directory, this::keys,
-				this.outgoingBudget, this.incomingBudget, this.counters, this.platform::nanoTime, this::random),
-				this.topics));
+				this.outgoingBudget, this.incomingBudget, this.counters, this.platform::nanoTime,
+				this.platform::wallMicros, this::random), this.topics));
 	}
 
 	/**

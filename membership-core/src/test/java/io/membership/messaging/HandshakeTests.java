@@ -3,7 +3,6 @@ package io.membership.messaging;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Random;
 import java.util.Set;
 
 import io.membership.Encryption;
@@ -63,8 +62,9 @@ class HandshakeTests {
 
 	private static Connection connect(ConnectionKeys clientKeys, long clientCluster, ConnectionKeys serverKeys)
 			throws ProtocolException {
-		Handshake server = new Handshake(false, new Random(1), CLUSTER, Set.of(CLUSTER));
-		Handshake.Result client = new Handshake(true, new Random(2), clientCluster, Set.of(clientCluster))
+		Handshake server = new Handshake(false, new byte[Handshake.RANDOM_BYTES], CLUSTER, Set.of(CLUSTER));
+		Handshake.Result client = new Handshake(true, new byte[Handshake.RANDOM_BYTES], clientCluster,
+				Set.of(clientCluster))
 			.read(server.firstBytes(), clientKeys);
 		return new Connection(client.writer(), server.read(client.answer(), serverKeys).reader());
 	}

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
@@ -42,9 +41,8 @@ import org.jspecify.annotations.Nullable;
  * 800-38D §8.3).
  * <p>
  * A process that is restored from a memory snapshot would reuse nonces. This class
- * therefore picks a new salt when the wall clock jumps relative to the monotonic clock,
- * and on {@link #renew()}. Each salt is mixed with the current time, because the state of
- * the random number generator is restored too.
+ * therefore picks a new salt after a {@linkplain ClockJumpDetector clock jump}, and on
+ * {@link #renew()}.
  */
 final class AesGcmPacketCipher implements PacketCipher {
 
@@ -66,8 +64,6 @@ final class AesGcmPacketCipher implements PacketCipher {
 
 	private static final int ANY_RECIPIENT = 0;
 
-	private static final long CLOCK_JUMP_TOLERANCE_MICROS = 100_000;
-
 	private static final byte[] HKDF_INFO = "membership datagram 1".getBytes(StandardCharsets.US_ASCII);
 
 	/** The master keys by their fingerprints. */
@@ -85,13 +81,7 @@ final class AesGcmPacketCipher implements PacketCipher {
 
 	private SecretKeySpec ownKey;
 
-	/**
-	 * The wall-clock time at which the last packet was encrypted. Together with {@code
-	 * lastNanos}, it is used to detect clock jumps.
-	 */
-	private long lastMicros;
-
-	private long lastNanos;
+	private final ClockJumpDetector clock;
 
 	private final Cipher encryption = newCipher();
 
@@ -109,6 +99,7 @@ final class AesGcmPacketCipher implements PacketCipher {
 		this.context = context;
 		this.clusterTag = (int) context.clusterTag();
 		this.acceptedClusterTags = context.acceptedClusterTags();
+		this.clock = new ClockJumpDetector(context.wallMicros(), context.nanoTime());
 		this.ownKey = rekey();
 	}
 
@@ -119,36 +110,9 @@ final class AesGcmPacketCipher implements PacketCipher {
 
 	/** Picks a new salt, resets the sequence number, and returns the derived key. */
 	private SecretKeySpec rekey() {
-		this.context.random().nextBytes(this.salt);
-		ByteBuffer bits = ByteBuffer.wrap(this.salt);
-		bits.putLong(0, bits.getLong(0) ^ this.context.wallMicros().getAsLong());
+		this.clock.fillSalt(this.salt, this.context.random());
 		this.nextSequence = 0;
-		measureClockDrift();
 		return deriveProcessKey(Objects.requireNonNull(this.keys.get(this.ownKeyId)), this.salt);
-	}
-
-	/**
-	 * Reads both clocks, and returns how many microseconds they have drifted apart since
-	 * the last reading.
-	 */
-	private long measureClockDrift() {
-		long micros = this.context.wallMicros().getAsLong();
-		long nanos = this.context.nanoTime().getAsLong();
-		long drift = micros - this.lastMicros - TimeUnit.NANOSECONDS.toMicros(nanos - this.lastNanos);
-		this.lastMicros = micros;
-		this.lastNanos = nanos;
-		return drift;
-	}
-
-	/**
-	 * Picks a new salt if the wall clock has jumped, which may mean that this process was
-	 * restored from a memory snapshot. Gradual clock corrections, such as those of NTP,
-	 * are too small to count.
-	 */
-	private void rekeyIfClockJumped() {
-		if (Math.abs(measureClockDrift()) > CLOCK_JUMP_TOLERANCE_MICROS) {
-			renew();
-		}
 	}
 
 	private static int id(EncryptionKey key) {
@@ -161,7 +125,9 @@ final class AesGcmPacketCipher implements PacketCipher {
 
 	@Override
 	public byte[] encrypt(byte[] plaintext, @Nullable MemberUri recipient) {
-		rekeyIfClockJumped();
+		if (this.clock.hasJumped()) {
+			renew();
+		}
 		byte[] packet = new byte[HEADER_BYTES + plaintext.length + TAG_BYTES];
 		byte[] recipientUri = uriBytes(recipient);
 		ByteBuffer.wrap(packet)

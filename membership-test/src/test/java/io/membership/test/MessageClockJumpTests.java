@@ -1,0 +1,34 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.membership.Membership;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests that messages continue on a new connection after the clock has jumped. */
+class MessageClockJumpTests {
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void jumpBetweenTwoMessagesLosesNeither(boolean isOnSender) {
+		try (MessageCluster cluster = new MessageCluster(1)) {
+			Membership sender = cluster.start();
+			Membership receiver = cluster.start();
+			List<String> received = cluster.record(receiver, "t");
+			sender.messages().publish("t", MessageCluster.bytes("before"));
+			cluster.run(2);
+			cluster.host(isOnSender ? sender : receiver).setClock(Duration.ofMinutes(1));
+			cluster.run(isOnSender ? 0 : 2);
+			sender.messages().publish("t", MessageCluster.bytes("after"));
+			cluster.run(60);
+			assertThat(received).containsExactly("before", "after");
+			assertThat(sender.messages().statistics().failures()).isEmpty();
+			assertThat(receiver.messages().statistics().rejectedConnections()).isZero();
+		}
+	}
+
+}
