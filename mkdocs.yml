@@ -88,6 +88,7 @@ nav:
       - maintainers/wire-protocol.md
       - maintainers/failure-detection.md
       - maintainers/security-design.md
+      - maintainers/cryptography.md
       - maintainers/load-balancing.md
       - maintainers/features.md
       - maintainers/simulator.md
