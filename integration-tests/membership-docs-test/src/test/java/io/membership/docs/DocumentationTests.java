@@ -28,6 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DocumentationTests {
 
+	private static final Pattern TEST_NAME = Pattern
+		.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement|Contract|Faults))(?:#(\\w+))?");
+
 	private static DocExampleChecker examples;
 
 	@BeforeAll
@@ -57,16 +60,35 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "docs/maintainers/measuring.md", "docs/maintainers/testing.md",
-			"docs/maintainers/compatibility.md" })
+			"docs/maintainers/compatibility.md", "docs/maintainers/cryptography.md", "compatibility/README.md" })
 	void referencedTestsExist(String name) {
-		Pattern test = Pattern.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement|Contract|Faults))(?:#(\\w+))?");
 		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve(name));
 
-		assertThat(test.matcher(page).results()).isNotEmpty()
+		assertThat(TEST_NAME.matcher(page).results()).isNotEmpty()
 			.allSatisfy((found) -> assertThat(
 					SourceCodeSearch.containsTest(found.group(1), Objects.toString(found.group(2), "")))
 				.as(found.group())
 				.isTrue());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "measuring.md, Tests of the guarantees", "cryptography.md, Tests of the threat model" })
+	void testsOfThePromisesRunInTheDefaultBuild(String name, String heading) {
+		String page = DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/maintainers").resolve(name));
+		List<String> secondColumn = page.lines()
+			.dropWhile((line) -> !line.equals("## " + heading))
+			.dropWhile((line) -> !line.startsWith("|---"))
+			.skip(1)
+			.takeWhile((line) -> line.startsWith("|"))
+			.map((row) -> row.split("\\|", -1)[2])
+			.toList();
+
+		assertThat(secondColumn).isNotEmpty()
+			.allSatisfy((cell) -> assertThat(TEST_NAME.matcher(cell).results()).isNotEmpty()
+				.allSatisfy((found) -> assertThat(
+						SourceCodeSearch.isSlow(found.group(1), Objects.toString(found.group(2), "")))
+					.as("%s is slow", found.group())
+					.isFalse()));
 	}
 
 	@Test

@@ -2,6 +2,8 @@ package io.membership.docs;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Searches the project's Java sources.
@@ -13,6 +15,8 @@ final class SourceCodeSearch {
 		.flatMap((module) -> DocumentationFiles.under(module + "/src/main/java", ".java").stream())
 		.map((file) -> DocumentationFiles.read(file).replaceAll("\"\\s*\\+\\s*\"", ""))
 		.toList();
+
+	private static final Pattern BLANK_LINE = Pattern.compile("\r?\n\r?\n");
 
 	private SourceCodeSearch() {
 	}
@@ -30,10 +34,23 @@ final class SourceCodeSearch {
 	 * only the class.
 	 */
 	static boolean containsTest(String name, String method) {
+		return testFiles(name).anyMatch((file) -> method.isEmpty() || declares(file, method));
+	}
+
+	/**
+	 * Whether the test class, or the method unless its name is empty, is tagged as slow.
+	 */
+	static boolean isSlow(String name, String method) {
+		String target = method.isEmpty() ? "class " + name : "(?:class " + name + "|void " + method + "\\()";
+		return testFiles(name).flatMap((file) -> BLANK_LINE.splitAsStream(DocumentationFiles.read(file)))
+			.filter(Pattern.compile(target).asPredicate())
+			.anyMatch((declaration) -> declaration.contains("@Tag(\"slow\")"));
+	}
+
+	private static Stream<Path> testFiles(String name) {
 		return PomChecker.modules()
 			.stream()
-			.flatMap((module) -> DocumentationFiles.under(module + "/src/test/java", "/" + name + ".java").stream())
-			.anyMatch((file) -> method.isEmpty() || declares(file, method));
+			.flatMap((module) -> DocumentationFiles.under(module + "/src/test/java", "/" + name + ".java").stream());
 	}
 
 	private static boolean declares(Path file, String method) {

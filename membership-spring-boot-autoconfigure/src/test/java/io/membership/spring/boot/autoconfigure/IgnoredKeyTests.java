@@ -18,10 +18,7 @@ import org.springframework.core.io.ByteArrayResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Tests that a key under a wrong name or at a wrong level never leaves a node
- * unencrypted.
- */
+/** Tests that a key under a wrong name or level never leaves a node unencrypted. */
 @ExtendWith(OutputCaptureExtension.class)
 class IgnoredKeyTests {
 
