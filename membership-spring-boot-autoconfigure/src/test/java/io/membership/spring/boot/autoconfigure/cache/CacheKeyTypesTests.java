@@ -96,6 +96,7 @@ class CacheKeyTypesTests {
 
 	private record Unreadable(int id) {
 		@Override
+		@SuppressWarnings("UnusedMethod") // The codec calls it by reflection
 		public int id() {
 			throw new IllegalStateException("The session of " + this.id + " is closed");
 		}

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -80,7 +79,7 @@ class NonBlockingCacheEvictorTests {
 	@Test
 	void blockedRemovalIsGivenUpAndAnotherThreadRunsTheRemainingSteps() throws InterruptedException {
 		this.evictor.evictInOrder(List.of(blocked("prices", 1), step(target("prices", 2), true, this::note)));
-		assertThat(Set.of(this.calls.take(), this.calls.take())).containsOnly("prices/1", "prices/2");
+		assertThat(List.of(this.calls.take(), this.calls.take())).containsOnly("prices/1", "prices/2");
 		assertThat(this.evictor.hasOverdue()).isTrue();
 		assertThat(
 				Stream.of(target("prices", 1), target("prices", 3), target("offers", 1)).map(this.evictor::isOverdue))

@@ -241,7 +241,6 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	@Tag("slow")
 	void nextHolderCatchesUpATriggerOnceUnlessItWasCommitted(boolean committed) {
 		ApplicationContextRunner yearly = this.runner.withUserConfiguration(Scheduling.class).withBean(Yearly.class);
 		yearly.run((one) -> yearly.run((successor) -> {
@@ -266,7 +265,6 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void triggerThatRanUnderAnotherBeanNameIsNotCaughtUp() {
 		ApplicationContextRunner scheduling = this.runner.withUserConfiguration(Scheduling.class);
 		ApplicationContextRunner renamed = scheduling.withBean("renamed", Yearly.class);
@@ -287,7 +285,6 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void onlyInstanceRetriesATriggerOnceAfterAConnectionFailure() {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicInteger calls = new AtomicInteger();
@@ -306,7 +303,6 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	@Tag("slow")
 	void triggerIsRetriedAfterALostConnectionButNotAfterAJobFailure(boolean ended) {
 		this.runner.withUserConfiguration(Scheduling.class).withBean(Monthly.class).run((context) -> {
 			AtomicBoolean paid = new AtomicBoolean();

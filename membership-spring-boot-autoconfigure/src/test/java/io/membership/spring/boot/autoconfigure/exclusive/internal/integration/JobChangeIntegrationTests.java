@@ -17,7 +17,6 @@ import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.Lease;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,7 +59,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void stoppedRunIsResumedAfterAChangeOfProfilesAndALaterRename() {
 		new Instance(Yearly.class).context.close();
 		stopARun(new Instance(Yearly.class, "spring.profiles.active=metrics"));
@@ -92,7 +90,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void shutdownWaitsForALoopThatWouldNotBeResumed() {
 		Instance only = new Instance(Caller.class);
 		AtomicBoolean stopped = new AtomicBoolean();
@@ -106,7 +103,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runInProgressWhoseCommitTheDatabaseLostIsRepeated() {
 		Instance only = new Instance(Yearly.class);
 		only.step = () -> {
@@ -157,7 +153,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void sameMethodInTwoApplicationsIsOneJob() {
 		Instance first = new Instance(Yearly.class);
 		first.triggerScheduledTasks();
@@ -321,7 +316,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runWhoseCommitTheDatabaseLostIsReportedAndRepeated(CapturedOutput output) {
 		Instance only = new Instance(Yearly.class);
 		only.step = only::commit;
@@ -336,7 +330,6 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void epochThatWentBackIsReportedAndNotUsedAgain(CapturedOutput output) {
 		new Instance(Yearly.class).context.close();
 		Instance holder = new Instance(Yearly.class).heartbeat();

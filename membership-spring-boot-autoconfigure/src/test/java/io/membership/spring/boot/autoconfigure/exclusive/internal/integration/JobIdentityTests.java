@@ -10,7 +10,6 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RenamedJob
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.JobRun;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -42,7 +41,6 @@ class JobIdentityTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@MethodSource("versions")
-	@Tag("slow")
 	void versionThatCallsSecondDoesNotPayAgain(Class<?> winner, Class<?> loser) {
 		Instance first = new Instance(winner);
 		first.triggerScheduledTasks();

@@ -13,7 +13,6 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOu
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.Lease;
 import io.membership.spring.boot.exclusive.LeaseLostException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,7 +70,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 
 	@ParameterizedTest
 	@ValueSource(classes = { Yearly.class, Caller.class })
-	@Tag("slow")
 	void triggerThatTheHolderRanIsNotRunAgainAfterAHandover(Class<?> job) {
 		Instance former = new Instance(job).acquireLock();
 		Instance next = new Instance(job);
@@ -140,7 +138,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runThatAlwaysLacksAConnectionIsTriedTwiceOnAllInstancesTogether() {
 		List<Instance> all = List.of(new Instance(Yearly.class).acquireLock(), new Instance(Yearly.class),
 				new Instance(Yearly.class));
@@ -224,7 +221,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void allCallsOfOneScheduledInvocationRunAndAnIncompleteOneIsReported() {
 		Instance only = new Instance(Caller.class);
 		only.context.getBean(Caller.class).between = List.of(() -> {
@@ -251,7 +247,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void afterAShutdownHasBegunOnlyTheApplicationsOwnCallsRun() {
 		Instance only = new Instance(Yearly.class);
 		only.context.publishEvent(new ContextClosedEvent(only.context));
@@ -264,7 +259,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void runWhoseStartIsStillBeingRecordedDoesNotPostponeATakeover() throws Exception {
 		Instance only = new Instance(Idle.class).acquireLock();
 		LocalLockState lock = only.work.registry().lock(LOCK);
@@ -284,7 +278,6 @@ class JobRunHistoryIntegrationTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
-	@Tag("slow")
 	void nestedLockMovesToTheHolderOfTheOuterLock() {
 		Instance former = new Instance(Idle.class).acquireLock();
 		Instance next = new Instance(Idle.class);

@@ -46,6 +46,7 @@ public final class ScriptedDataSource extends DelegatingDataSource {
 		this.rewriter = rewriter;
 	}
 
+	@SuppressWarnings("DoNotCallSuggester") // Tests pass it as an action
 	public static void loseConnection() throws SQLException {
 		throw new SQLException("The connection is broken", "08006");
 	}
