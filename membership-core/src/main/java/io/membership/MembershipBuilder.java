@@ -526,7 +526,7 @@ public final class MembershipBuilder {
 	/**
 	 * Queries the seeds for members without joining the cluster. This process never
 	 * appears in a member list. The method blocks until a matching member is found or the
-	 * timeout expires. Seed providers are not used. With
+	 * timeout expires. Seed providers are not used. If the only accepted cipher is
 	 * {@link MembershipCipher#AES_256_GCM}, only responses that a seed has sent after
 	 * this call began are accepted.
 	 * <p>

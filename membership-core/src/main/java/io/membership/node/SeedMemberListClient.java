@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,6 +109,11 @@ public final class SeedMemberListClient implements AutoCloseable {
 	private volatile @Nullable SeedClientSocket nodePortSocket;
 
 	private Set<InetSocketAddress> queriedSeeds = Set.of();
+
+	/**
+	 * The URIs under which the seeds have pinged this client, which differ behind NAT.
+	 */
+	private final Map<SeedPath, MemberUri> observedUris = new HashMap<>();
 
 	private int unansweredRounds;
 
@@ -257,7 +263,8 @@ public final class SeedMemberListClient implements AutoCloseable {
 
 	private void request(SeedClientSocket endpoint, MemberUri sender, InetSocketAddress seed, boolean byTcp) {
 		if (this.hasUnprovenResponse) {
-			endpoint.send(this.codec.encode(this.challenge.create(sender, Platform.REAL.wallMicros())), seed, byTcp);
+			MemberUri observed = this.observedUris.getOrDefault(new SeedPath(endpoint, seed, byTcp), sender);
+			endpoint.send(this.codec.encode(this.challenge.create(observed, Platform.REAL.wallMicros())), seed, byTcp);
 		}
 		endpoint.send(this.codec.encode(new Message.SyncRequest(sender, List.of(), List.of())), seed, byTcp);
 	}
@@ -322,6 +329,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 		if (target == null || !isOfThisCluster(ping)) {
 			return;
 		}
+		if (this.queriedSeeds.contains(from)) {
+			this.observedUris.put(new SeedPath(endpoint, from, byTcp), target);
+		}
 		long now = Platform.REAL.wallMicros();
 		Message ack = new Message.Ack(target, ping.withAnsweredAt(now), List.of());
 		for (InetSocketAddress to : (!byTcp || this.queriedSeeds.contains(from)) ? Set.of(from) : this.queriedSeeds) {
@@ -369,6 +379,9 @@ public final class SeedMemberListClient implements AutoCloseable {
 			nodeSocket.close();
 		}
 		this.seeds.close();
+	}
+
+	private record SeedPath(SeedClientSocket endpoint, InetSocketAddress seed, boolean byTcp) {
 	}
 
 }

@@ -107,6 +107,18 @@ class LookupReplayProtectionTests {
 	}
 
 	@Test
+	void lostChallengeIsRepeatedForThePublicAddress() throws IOException {
+		Lookup lookup = new Lookup();
+		Received request = lookup.next(Message.SyncRequest.class);
+		lookup.ping(request);
+		lookup.next(Message.Ack.class);
+		send(response("unproven"), request);
+		lookup.returnChallenge(request);
+		send(response("running"), request);
+		assertThat(lookup.hosts()).containsExactly("running");
+	}
+
+	@Test
 	void seedWithoutExtensionsProvesItsResponse() {
 		assertFindsRealSeed(builder().options(MembershipOptions.REFERENCE), builder());
 	}
@@ -192,9 +204,17 @@ class LookupReplayProtectionTests {
 			}
 		}
 
-		/** Pings the client, and returns the challenge that names its public address. */
 		void validate(Received request) throws IOException {
+			ping(request);
+			returnChallenge(request);
+		}
+
+		void ping(Received request) throws IOException {
 			send(new Message.Ping(SEED, ProbeData.of(SEED, this.publicUri, 1), List.of()), request);
+		}
+
+		/** Waits for a challenge that names the public address, and sends it back. */
+		void returnChallenge(Received request) throws IOException {
 			Message challenge;
 			do {
 				challenge = next(Message.Ping.class).message();

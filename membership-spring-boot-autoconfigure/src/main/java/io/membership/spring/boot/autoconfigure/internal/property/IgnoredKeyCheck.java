@@ -33,14 +33,14 @@ public final class IgnoredKeyCheck {
 
 	/** Matches names that may be the application's own, unless the value is a key. */
 	private static final Pattern MAY_MEAN_KEY = Pattern
-		.compile("membership(?:key|secret|password|cookie|encrypt(?:ion)?)");
+		.compile("membership(?:key|keys\\d*|secret|password|cookie|encrypt(?:ion)?)");
 
 	/**
 	 * Matches a key that is indented wrongly, below a prefix of this starter or of Spring
 	 * Boot. Any other prefix belongs to the application.
 	 */
 	private static final Pattern MISPLACED = Pattern.compile("(?i)\ufeff?(?=.*membership)"
-			+ "(?:membership|spring|management|server|logging|info)[._](?:.*[._])?encryption[._]keys?(?:\\[\\d+]|_\\d+_?)?");
+			+ "(?:membership|spring|management|server|logging|info)\\.(?:.*\\.)?encryption\\.keys?(?:\\[\\d+]|\\.\\d+\\.?)?");
 
 	private IgnoredKeyCheck() {
 	}
@@ -61,9 +61,8 @@ public final class IgnoredKeyCheck {
 	private static void check(String name, PropertySource<?> source, ConfigurableEnvironment environment,
 			PropertyNameChecker names) {
 		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
-		// The variable MEMBERSHIP_CARD_ENCRYPTION_KEY also sets
-		// membership.card.encryption-key
-		if (isMisplaced(name)) {
+		if (isMisplaced(isVariable ? name.replace('_', '.') : name)) {
+			// MEMBERSHIP_CARD_ENCRYPTION_KEY also sets membership.card.encryption-key
 			requireNoKey(name, source.getProperty(name), environment, isVariable && NAME.matcher(name).lookingAt());
 		}
 		Matcher match = NAME.matcher(name);
@@ -89,8 +88,7 @@ public final class IgnoredKeyCheck {
 
 	/** Returns whether a name is that of the key, but at the wrong level. */
 	static boolean isMisplaced(String name) {
-		return MISPLACED.matcher(name).matches()
-				&& !name.replace('_', '.').regionMatches(true, 0, KEY, 0, KEY.length());
+		return MISPLACED.matcher(name).matches() && !name.regionMatches(true, 0, KEY, 0, KEY.length());
 	}
 
 	private static void requireNoKey(String name, @Nullable Object value, ConfigurableEnvironment environment,

@@ -73,15 +73,16 @@ class IgnoredKeyCheckTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "shop.membership.encryption.key", "membership-cards.encryption.key", "encryption.key",
 			"spring.datasource.encryption.key", "springfield.membership.encryption.key",
-			"membership.card.encryption-key", "management.membership.encryption.key-size",
-			"membership.encryption.key-size", "membership.cookie", "membership.key" })
+			"membership.card.encryption-key", "membership.payload.encryption_key", "membership.keys[0]",
+			"management.membership.encryption.key-size", "membership.encryption.key-size", "membership.cookie",
+			"membership.key" })
 	void propertyOfTheApplicationIsAccepted(String name) {
 		this.environment.setProperty(name, PASSPHRASE);
 		assertAccepts();
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "membership.key", "membership.cookie", "membership.encryption" })
+	@ValueSource(strings = { "membership.key", "membership.keys[0]", "membership.cookie", "membership.encryption" })
 	void rawKeyUnderAnAmbiguousNameIsRejected(String name) {
 		this.environment.setProperty(name, "base64:AAAA");
 		assertRejects(name);
