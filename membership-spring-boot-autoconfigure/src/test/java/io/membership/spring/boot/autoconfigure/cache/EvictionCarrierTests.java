@@ -104,6 +104,11 @@ class EvictionCarrierTests {
 	}
 
 	@Test
+	void slowListenerOfTheApplicationDoesNotDelayTheEvictionsForANewMember() {
+		assertThat(this.publisher.memberListener().isPrompt()).isTrue();
+	}
+
+	@Test
 	void idleInstanceDropsItsEvictionsAndStopsItsTimers() {
 		evict();
 		confirm();
@@ -146,6 +151,19 @@ class EvictionCarrierTests {
 		this.node.isRunning = true;
 		this.publisher.add("prices", "i3");
 		assertThat(confirm().evictions()).map(Eviction::key).containsExactly("i1", "i2", "i3");
+	}
+
+	@Test
+	void evictionDoesNotWaitIfAnotherOneHasJustFoundTheNodeRunning() {
+		this.node.isRunning = false;
+		this.node.afterStateIsRead = () -> {
+			if (!this.node.isRunning) {
+				this.node.isRunning = true;
+				this.publisher.add("prices", "i1");
+			}
+		};
+		this.publisher.add("prices", "i2");
+		assertThat(confirm().evictions()).map(Eviction::key).containsExactly("i1", "i2");
 	}
 
 	@Test

@@ -161,6 +161,12 @@ class EvictionHistoriesTests {
 		assertThat(this.histories.latestTimeOf("c32768")).isPresent();
 	}
 
+	@Test
+	void manyCachesKeepFewerSourcesEachAtTheLimit() {
+		IntStream.rangeClosed(0, 65_536).forEach((i) -> this.histories.settle(report("c" + i % 4096, i, 1), i));
+		assertThat(this.histories.size()).isEqualTo(32_769);
+	}
+
 	private void expireSourceZeroAfterNumber(long number) {
 		this.histories.settle(report("prices", 0, number), 0);
 		settleSources(1, 16, 1);

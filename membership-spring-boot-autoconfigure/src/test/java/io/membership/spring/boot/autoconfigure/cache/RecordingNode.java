@@ -9,9 +9,13 @@ import java.util.function.Predicate;
 
 import io.membership.EventRejectedException;
 import io.membership.InvalidPayloadException;
+import io.membership.Member;
+import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.MembershipListener;
 import io.membership.MembershipState;
 import io.membership.PublishedEventListener;
+import io.membership.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /** A node without connections that records the events which it publishes. */
@@ -24,6 +28,8 @@ final class RecordingNode {
 
 	final List<PublishedEventListener> listeners = new ArrayList<>();
 
+	final List<MembershipListener> subscribers = new ArrayList<>();
+
 	boolean isRunning = true;
 
 	/** The number of further events that the rate limit allows. */
@@ -34,10 +40,19 @@ final class RecordingNode {
 	Runnable beforePublishing = () -> {
 	};
 
+	Runnable afterStateIsRead = () -> {
+	};
+
 	private @Nullable Object call(Object proxy, Method method, Object[] arguments) {
 		switch (method.getName()) {
 			case "state" -> {
-				return new MembershipState(this.isRunning, null, null, null, 0, 0, 0, false, 0);
+				MembershipState state = new MembershipState(this.isRunning, null, null, null, 0, 0, 0, false, 0);
+				this.afterStateIsRead.run();
+				return state;
+			}
+			case "subscribe" -> {
+				this.subscribers.add((MembershipListener) arguments[0]);
+				return new RecordedSubscription(Map.of(), () -> this.subscribers.remove(arguments[0]));
 			}
 			case "members" -> {
 				return Map.of();
@@ -72,6 +87,15 @@ final class RecordingNode {
 		return this.events.stream()
 			.flatMap((event) -> BatchReport.decode(event.get(BatchReport.SUMMARY)).stream())
 			.toList();
+	}
+
+	private record RecordedSubscription(Map<MemberUri, Member> snapshot, Runnable onClose) implements Subscription {
+
+		@Override
+		public void close() {
+			this.onClose.run();
+		}
+
 	}
 
 }
