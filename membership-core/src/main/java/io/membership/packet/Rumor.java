@@ -216,6 +216,11 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 				timeToLive, this.supplement, this.separateBootId);
 	}
 
+	public Rumor withIncarnation(long incarnation) {
+		return new Rumor(this.uri, this.status, incarnation, this.payload, this.timeToLive, this.supplement,
+				this.separateBootId);
+	}
+
 	public Rumor with(RumorExtensionFields supplement) {
 		return hasExtensionFields(supplement) ? this
 				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, supplement);

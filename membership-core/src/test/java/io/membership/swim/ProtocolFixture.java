@@ -18,6 +18,7 @@ import io.membership.swim.gossip.ForeignClusterFilter;
 import io.membership.swim.gossip.GossipHandler;
 import io.membership.swim.gossip.LocalMemberAnnouncer;
 import io.membership.swim.gossip.MemberAdmission;
+import io.membership.swim.gossip.MetadataUpdateFilter;
 import io.membership.swim.gossip.MissingMemberPinger;
 import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.gossip.RumorDisseminator;
@@ -174,7 +175,9 @@ public final class ProtocolFixture {
 
 	public LocalMemberAnnouncer newLocalMember(RumorDisseminator dissemination) {
 		return new LocalMemberAnnouncer(this.environment, this.options, this.health, this.table, this.capabilities,
-				dissemination, newDuplicateUriDetector());
+				dissemination, newDuplicateUriDetector(),
+				new MetadataUpdateFilter(this.environment::nanoTime, this.options, this.table, () -> {
+				}));
 	}
 
 	public AntiEntropyScheduler newAntiEntropyScheduler(RumorDisseminator dissemination,

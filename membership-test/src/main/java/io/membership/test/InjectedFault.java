@@ -60,7 +60,11 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 		// A shared processor or uplink is slow for minutes
 		LONG_SLOW_CPU, LONG_SLOW_LINK,
 		// Subscribers join, die, and stay dead for minutes
-		LONG_DEAD
+		LONG_DEAD,
+
+		// Some members receive nothing, while they and others keep updating their
+		// metadata
+		DEAF_AND_BUSY
 
 	}
 
@@ -141,6 +145,7 @@ record InjectedFault(Kind kind, int seed, int pauseMillis) {
 			case LONG_SLOW_CPU -> cluster.overload().slowProcessor(Duration.ofMinutes(random.nextInt(2, 6)), random);
 			case LONG_SLOW_LINK -> cluster.overload().slowUplink(Duration.ofMinutes(random.nextInt(2, 6)), random);
 			case LONG_DEAD -> new LongDeadMemberInjector(cluster).inject(random);
+			case DEAF_AND_BUSY -> new DeafMemberInjector(cluster).inject(random);
 			case RESTART_TARANTOOL -> new TarantoolRestartInjector(cluster).restart(random);
 		}
 	}

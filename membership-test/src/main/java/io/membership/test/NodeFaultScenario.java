@@ -132,6 +132,11 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 		return withOneOf(List.of(InjectedFault.Kind.LONG_SLOW_CPU, InjectedFault.Kind.LONG_SLOW_LINK));
 	}
 
+	/** Returns this scenario with a one-way fault beside frequent metadata updates. */
+	NodeFaultScenario withDeafMembers() {
+		return withOneOf(List.of(InjectedFault.Kind.DEAF_AND_BUSY));
+	}
+
 	/** Returns this scenario in a cluster that has had dead members for minutes. */
 	NodeFaultScenario withLongDeadMembers() {
 		List<InjectedFault> extended = new ArrayList<>(this.faults);

@@ -17,6 +17,7 @@ import io.membership.MembershipBuilder;
 import io.membership.net.AddressBook;
 import io.membership.net.Platform;
 import io.membership.swim.gossip.DuplicateUriDetector;
+import io.membership.swim.join.IsolationDetector;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,9 @@ class ReplacedProcessTests {
 
 	@RegisterExtension
 	final CapturedLog log = new CapturedLog(DuplicateUriDetector.class);
+
+	@RegisterExtension
+	final CapturedLog isolationLog = new CapturedLog(IsolationDetector.class);
 
 	static LongStream seeds() {
 		return LongStream.rangeClosed(1, TestSeeds.count(1, 5, 30));
@@ -69,6 +73,16 @@ class ReplacedProcessTests {
 
 			assertThat(received).hasSameSizeAs(cluster.others);
 			assertThat(this.log.messages()).singleElement().asString().startsWith("A later process has taken the URI");
+		}
+	}
+
+	@Test
+	void replacedProcessDoesNotClaimThatNobodyResponds() {
+		try (Cluster cluster = new Cluster(1)) {
+			cluster.former.announceLeave();
+			cluster.startSuccessor();
+			cluster.run(20);
+			assertThat(this.isolationLog.messages()).isEmpty();
 		}
 	}
 

@@ -110,6 +110,11 @@ class SwarmTests {
 	}
 
 	@Test
+	void guaranteesHoldWhileDeafMembersUpdateTheirMetadata() {
+		FaultScenario.parse("nodes/1/4/lifelines,events,owners,forgetful/deaf_and_busy:1+0").run();
+	}
+
+	@Test
 	void keysHaveOwnersAgainAfterADuplicateAtTheAddressOfASeed() {
 		FaultScenario.parse("nodes/105/2/owners,lifelines/twin:7+0").run();
 	}

@@ -95,8 +95,10 @@ public final class LargePacketLossDetector {
 		if (!this.isMember.test(to)) {
 			return;
 		}
-		if (message instanceof Message.SyncDigests) {
-			this.digests.onRequest(to);
+		if (message instanceof Message.SyncDigests request) {
+			// A peer whose list has caught up sends no response. Only a request that
+			// is repeated unchanged shows that the lists still differed.
+			this.digests.onRequest(to, request.digests().hashCode());
 		}
 		else if (bytes > SAFE_BYTES && message.type() == MessageType.PING) {
 			this.pings.onRequest(to);
@@ -143,11 +145,16 @@ public final class LargePacketLossDetector {
 		private final Map<MemberUri, Request> pending = new BoundedMap<>(MAX_PEERS);
 
 		void onRequest(MemberUri peer) {
+			onRequest(peer, 0);
+		}
+
+		/** Records a request. The count of losses restarts if the content has changed. */
+		void onRequest(MemberUri peer, int contentHash) {
 			long now = LargePacketLossDetector.this.nanoTime.getAsLong();
 			Request last = this.pending.get(peer);
-			int lost = (last == null || now - last.sentNanos > MAX_GAP_NANOS) ? 0
+			int lost = (last == null || last.contentHash != contentHash || now - last.sentNanos > MAX_GAP_NANOS) ? 0
 					: last.lost + (last.sawOtherTraffic ? 1 : 0);
-			this.pending.put(peer, new Request(now, lost));
+			this.pending.put(peer, new Request(now, contentHash, lost));
 			if (lost > TOLERATED_LOSSES) {
 				warn(peer);
 			}
@@ -173,6 +180,8 @@ public final class LargePacketLossDetector {
 
 		private final long sentNanos;
 
+		private final int contentHash;
+
 		/**
 		 * The number of earlier requests that went unanswered although other packets from
 		 * the peer arrived.
@@ -181,8 +190,9 @@ public final class LargePacketLossDetector {
 
 		private boolean sawOtherTraffic;
 
-		Request(long sentNanos, int lost) {
+		Request(long sentNanos, int contentHash, int lost) {
 			this.sentNanos = sentNanos;
+			this.contentHash = contentHash;
 			this.lost = lost;
 		}
 

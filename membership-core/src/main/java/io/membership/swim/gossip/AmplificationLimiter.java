@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  * Addresses that the application supplies need no validation. Validation is disabled if
  * all protocol extensions are off, because Tarantool has no such limit.
  * <p>
- * This class also applies the {@link TarantoolRumorFilter}. A queued message is filtered
- * when it is finally sent, so that the filter uses the latest knowledge about the
- * recipient.
+ * This class also applies the {@link MetadataUpdateFilter} and the
+ * {@link TarantoolRumorFilter}. A queued message is filtered when it is finally sent, so
+ * that the filter uses the latest knowledge about the recipient.
  */
 public final class AmplificationLimiter {
 
@@ -97,7 +97,7 @@ public final class AmplificationLimiter {
 
 	private final CompactMemberStorage storage;
 
-	private final BiFunction<MemberUri, Message, Message> tarantoolFilter;
+	private final BiFunction<MemberUri, Message, Message> rumorFilter;
 
 	private final Listener listener;
 
@@ -112,14 +112,14 @@ public final class AmplificationLimiter {
 
 	public AmplificationLimiter(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
 			PauseAwareClock clock, LocalHealth health, MemberTable table, CompactMemberStorage storage,
-			BiFunction<MemberUri, Message, Message> tarantoolFilter, Listener listener) {
+			BiFunction<MemberUri, Message, Message> rumorFilter, Listener listener) {
 		this.environment = environment;
 		this.options = options;
 		this.clock = clock;
 		this.health = health;
 		this.table = table;
 		this.storage = storage;
-		this.tarantoolFilter = tarantoolFilter;
+		this.rumorFilter = rumorFilter;
 		this.listener = listener;
 	}
 
@@ -234,7 +234,7 @@ public final class AmplificationLimiter {
 	 * its rumors.
 	 */
 	private SendResult transmit(MemberUri to, Message message) {
-		Message filtered = this.tarantoolFilter.apply(to, message);
+		Message filtered = this.rumorFilter.apply(to, message);
 		boolean isEmptyGossip = filtered.rumors().isEmpty() && !message.rumors().isEmpty()
 				&& (message instanceof Message.Leave || message instanceof Message.Gossip);
 		return isEmptyGossip ? SendResult.SENT : this.environment.send(to, filtered);
@@ -246,7 +246,7 @@ public final class AmplificationLimiter {
 	 */
 	public void probeRefusal(MemberUri to, Message message, Runnable onRefused) {
 		Message part = isValidated(to) ? message : charge(to, Objects.requireNonNull(truncate(to, message)));
-		this.environment.probeRefusal(to, this.tarantoolFilter.apply(to, part), onRefused);
+		this.environment.probeRefusal(to, this.rumorFilter.apply(to, part), onRefused);
 	}
 
 	/**

@@ -29,7 +29,8 @@ import org.slf4j.event.Level;
 /**
  * Announces the state of the local member, and refutes incorrect rumors about that member
  * (SWIM §4.2). Every change and every refutation uses a new incarnation, because other
- * members accept only one version of each incarnation.
+ * members accept only one version of each incarnation. The {@link MetadataUpdateFilter}
+ * ensures that a mere change does not act as a refutation.
  * <p>
  * With {@link MembershipExtension#IDENTITY}, the first incarnation is taken from the wall
  * clock. A restarted node therefore starts with a higher incarnation than it had before,
@@ -72,6 +73,8 @@ public final class LocalMemberAnnouncer {
 
 	private final DuplicateUriDetector duplicateDetector;
 
+	private final MetadataUpdateFilter updateFilter;
+
 	private final Backoff correctionBackoff;
 
 	private final LogThrottle.Once irrefutableError = LogThrottle.once(logger);
@@ -81,7 +84,7 @@ public final class LocalMemberAnnouncer {
 
 	public LocalMemberAnnouncer(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
 			LocalHealth health, MemberTable table, CapabilityNegotiator capabilities, RumorDisseminator disseminator,
-			DuplicateUriDetector duplicateDetector) {
+			DuplicateUriDetector duplicateDetector, MetadataUpdateFilter updateFilter) {
 		this.environment = environment;
 		this.options = options;
 		this.health = health;
@@ -89,6 +92,7 @@ public final class LocalMemberAnnouncer {
 		this.capabilities = capabilities;
 		this.disseminator = disseminator;
 		this.duplicateDetector = duplicateDetector;
+		this.updateFilter = updateFilter;
 		this.correctionBackoff = new Backoff(environment::nanoTime, () -> options.get().protocolPeriod(),
 				() -> Duration.ofMinutes(10));
 	}
@@ -161,8 +165,22 @@ public final class LocalMemberAnnouncer {
 		}
 		Rumor rumor = new Rumor(this.table.selfUri(), status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload,
 				timeToLive, this.capabilities.ownExtensionFields());
+		if (evidence.cause() == Cause.REQUESTED) {
+			this.updateFilter.onUpdate(incarnation - 1);
+		}
+		else {
+			this.updateFilter.onStartOrRefutation();
+		}
 		if (this.table.apply(rumor, evidence)) {
 			this.disseminator.add(rumor);
+		}
+	}
+
+	/** Gossips this node's current state again, unless the node has left. */
+	public void repeatOwnState() {
+		if (!this.table.hasLeft()) {
+			this.disseminator
+				.add(this.table.self().withTimeToLive(RumorDisseminator.initialTimeToLive(this.table.size())));
 		}
 	}
 
@@ -196,14 +214,15 @@ public final class LocalMemberAnnouncer {
 		// sequence numbers. Peers would drop such packets as replays, so start a new
 		// session.
 		this.environment.format().renewSessionKey();
-		announce(MemberStatus.ALIVE, rumor.incarnation() + 1, self.payload(),
+		announce(MemberStatus.ALIVE, Math.max(rumor.incarnation(), self.incarnation()) + 1, self.payload(),
 				Evidence.reported(Cause.REFUTED, evidence.reporter())
 					.accusedBy(rumor.supplement().suspectedBy(), rumor.supplement().refused()));
 	}
 
 	/**
 	 * Returns whether a rumor about this node needs a refutation. A rumor with a higher
-	 * incarnation always does. A rumor with the current incarnation does in three cases:
+	 * incarnation always does, and so does an accusation that only metadata updates have
+	 * superseded. A rumor with the current incarnation does in three cases:
 	 * <ul>
 	 * <li>Its status is not ALIVE.</li>
 	 * <li>It describes another process with this URI.</li>
@@ -213,7 +232,7 @@ public final class LocalMemberAnnouncer {
 	 */
 	private boolean isWrong(Rumor rumor, Rumor self) {
 		if (rumor.incarnation() != self.incarnation()) {
-			return rumor.incarnation() > self.incarnation();
+			return rumor.incarnation() > self.incarnation() || this.updateFilter.isUnrefutedAccusation(rumor);
 		}
 		boolean hasWrongPayload = !this.table.isTarantoolMode() && self.isAlive() && rumor.payload() != null
 				&& Payload.hashOf(rumor.payload()) != Payload.hashOf(self.payload());

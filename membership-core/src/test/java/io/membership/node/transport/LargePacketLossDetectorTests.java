@@ -114,6 +114,15 @@ class LargePacketLossDetectorTests {
 	}
 
 	@Test
+	void unansweredDigestsOfAChangingListDoNotWarn() {
+		for (long digest = 0; digest < 20; digest++) {
+			this.detector.sent(PEER, new Message.SyncDigests(SELF, List.of(digest), List.of()), 100);
+			this.detector.received(ACK);
+		}
+		assertThat(this.log.events()).isEmpty();
+	}
+
+	@Test
 	void warnsIfOnlyLargeSendsFail() {
 		failRepeatedly(LargePacketLossDetector.SAFE_BYTES);
 		assertThat(this.log.events()).hasSize(1);

@@ -173,16 +173,33 @@ class LocalMemberAnnouncerTests {
 	}
 
 	@Test
-	void outdatedRumorIsIgnoredAndACurrentOneIsRefuted() {
+	void accusationIsRefutedOnceAlthoughUpdatesHaveSupersededIt() {
 		set("k", "v");
 		set("k", "w");
 		this.options = MembershipOptions.DEFAULTS;
 		this.self.refuteIfWrong(rumor(SELF, MemberStatus.DEAD, 1), EVIDENCE);
-		assertThat(this.table.self().incarnation()).isEqualTo(3);
-		assertThat(this.context.health().multiplier()).isOne();
-		this.self.refuteIfWrong(rumor(SELF, MemberStatus.DEAD, 3), EVIDENCE);
 		assertThat(this.table.self().incarnation()).isEqualTo(4);
 		assertThat(this.context.health().multiplier()).isEqualTo(2);
+		set("k", "x");
+		this.self.refuteIfWrong(rumor(SELF, MemberStatus.DEAD, 3), EVIDENCE);
+		assertThat(this.table.self().incarnation()).isEqualTo(5);
+		assertThat(this.context.health().multiplier()).isEqualTo(2);
+	}
+
+	@Test
+	void repeatedStateIsQueuedAsARecentUpdate() {
+		set("k", "v");
+		this.dissemination.removeAll((any) -> true);
+		this.self.repeatOwnState();
+		assertThat(this.dissemination.queuedRumorAbout(SELF).rumor())
+			.isEqualTo(new Rumor(SELF, MemberStatus.ALIVE, 2, payload("k", "v"), 2));
+	}
+
+	@Test
+	void outdatedAccusationIsIgnoredInTarantoolMode() {
+		set("k", "v");
+		this.self.refuteIfWrong(rumor(SELF, MemberStatus.DEAD, 1), EVIDENCE);
+		assertThat(this.table.self().incarnation()).isEqualTo(2);
 	}
 
 	private int largestAcceptedLength() {

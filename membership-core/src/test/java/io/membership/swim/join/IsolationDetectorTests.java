@@ -148,7 +148,10 @@ class IsolationDetectorTests {
 		this.nodes.get(1).crash();
 		this.cluster.refuse(this.nodes.get(1));
 		this.cluster.advance(Duration.ofMinutes(2));
-		assertThat(this.log.messages()).singleElement().asString().startsWith("This node is alone, because");
+		assertThat(this.log.messages()).singleElement()
+			.asString()
+			.startsWith("This node is alone, because the ports of all other members are closed")
+			.endsWith("or a firewall rejects the packets of this node");
 		assertThat(isUnanswered(this.nodes.get(0))).isTrue();
 	}
 
