@@ -10,8 +10,8 @@ import java.util.Map;
  * @param sentBytes the total size of their content
  * @param received the messages and requests that were queued for a listener or responder
  * @param receivedBytes the total size of their content
- * @param failures for each reason, the messages that this node rejected or dropped, plus
- * its requests that got no reply
+ * @param failures for each reason, the messages and replies that this node rejected or
+ * dropped, plus its requests that got no reply
  * @param gaps the gaps that were reported to listeners
  * @param lost the messages in those gaps whose size is known
  * @param handlerFailures the exceptions that listeners and responders threw

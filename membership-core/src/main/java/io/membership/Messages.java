@@ -22,9 +22,9 @@ import java.util.function.Function;
  * in the order in which they were sent. Nothing is stored or sent again. If messages are
  * lost, the receiver's {@link TopicListener#onGap} is called in their place.
  * <p>
- * No method waits for the network. Each method that sends copies the content first. Other
- * members learn of a new listener or responder by gossip, usually within a fraction of a
- * second, and do not send to it before then.
+ * No method of this interface waits for the network. Each method that sends copies the
+ * content first. Other members learn of a new listener or responder by gossip, usually
+ * within a fraction of a second, and do not send to it before then.
  * <p>
  * Messages require {@link MembershipCipher#AES_256_GCM}, unless
  * {@link MembershipBuilder#allowUnprotectedMessages} is set. Implementations are
@@ -94,7 +94,8 @@ public interface Messages {
 	/**
 	 * Sends a request to all alive and suspect members, including this node. The future
 	 * completes as soon as each member has replied or failed, and after the timeout at
-	 * the latest.
+	 * the latest. The {@linkplain #statistics() statistics} count no failure for members
+	 * that have no such responder or cannot receive messages.
 	 * @param topic the topic
 	 * @param content the content of the request
 	 * @param timeout how long to wait for the replies, at most one day
@@ -129,7 +130,8 @@ public interface Messages {
 	TopicRegistration subscribe(String topic, TopicListener listener);
 
 	/**
-	 * Sets the responder that answers the requests of a topic.
+	 * Sets the responder that answers the requests of a topic. A member's requests are
+	 * delayed while 1 MiB of the topic's replies wait to be sent to it.
 	 * @param topic the topic
 	 * @param responder the responder
 	 * @return a handle that removes the responder
@@ -143,7 +145,9 @@ public interface Messages {
 	/**
 	 * Works like {@link #respond}, but the responder may reply later. The next request of
 	 * the topic is delivered as soon as the responder has returned, so the responder must
-	 * limit its unfinished work itself.
+	 * limit its unfinished work itself. If 16 MiB of replies already wait for the
+	 * requester, the thread that completes a reply blocks until there is room. The reply
+	 * is dropped if the request times out, or the requester reads nothing for 2 s.
 	 * @param topic the topic
 	 * @param responder returns the future content of the reply
 	 * @return a handle that removes the responder

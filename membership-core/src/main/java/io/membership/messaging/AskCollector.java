@@ -9,6 +9,7 @@ import io.membership.MemberUri;
 import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.Messages;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the outcomes of the requests of one {@link Messages#ask}. Thread-safe. */
 final class AskCollector {
@@ -36,8 +37,13 @@ final class AskCollector {
 		return new PendingRequests.ReplyCallback() {
 
 			@Override
+			public @Nullable MessageException reserve(int length) {
+				return reserveFor(member, length);
+			}
+
+			@Override
 			public void onReply(byte[] content) {
-				record(() -> addReply(member, content));
+				record(() -> AskCollector.this.replies.put(member, content));
 			}
 
 			@Override
@@ -45,18 +51,22 @@ final class AskCollector {
 				record(() -> AskCollector.this.failures.put(member, cause));
 			}
 
+			/** A cluster normally has members of other services. */
+			@Override
+			public boolean expects(MessageFailure reason) {
+				return reason == MessageFailure.NO_HANDLER || reason == MessageFailure.CANNOT_RECEIVE;
+			}
+
 		};
 	}
 
-	private void addReply(MemberUri member, byte[] content) {
-		if (this.replyBytes + content.length > MAX_REPLY_BYTES) {
-			this.failures.put(member, new MessageException(MessageFailure.QUEUE_FULL, "The reply of " + member
-					+ " was dropped, because all replies together exceed " + MAX_REPLY_BYTES + " bytes"));
+	private synchronized @Nullable MessageException reserveFor(MemberUri member, int length) {
+		if (this.replyBytes + length > MAX_REPLY_BYTES) {
+			return new MessageException(MessageFailure.QUEUE_FULL, "The reply of " + member
+					+ " was dropped, because all replies together exceed " + MAX_REPLY_BYTES + " bytes");
 		}
-		else {
-			this.replyBytes += content.length;
-			this.replies.put(member, content);
-		}
+		this.replyBytes += length;
+		return null;
 	}
 
 	private void record(Runnable update) {

@@ -3,6 +3,7 @@ package io.membership.messaging;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -11,8 +12,10 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 import io.membership.MemberUri;
+import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.messaging.Frame.ReplyStatus;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +36,6 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 
 	private final FrameConnection connection;
 
-	private final ReplyQueue replies;
-
 	private final CreditLedger credits = new CreditLedger();
 
 	private final Map<String, PartialContent> partials = new HashMap<>();
@@ -49,13 +50,14 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 
 	private @Nullable SenderSequences sequences;
 
+	private @Nullable ReplyQueue replies;
+
 	private boolean isClosedBySender;
 
 	IncomingConnection(MessageContext context, TopicRegistry topics, Listener listener) {
 		this.context = context;
 		this.topics = topics;
 		this.listener = listener;
-		this.replies = new ReplyQueue(context.outgoingBudget());
 		this.connection = context.createConnection(false, this);
 	}
 
@@ -64,12 +66,16 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 	}
 
 	boolean hasUnsentReplies() {
-		return !this.replies.isEmpty() || this.connection.hasUnwrittenBytes();
+		return (this.replies != null && !this.replies.isEmpty()) || this.connection.hasUnwrittenBytes();
 	}
 
 	void tick() {
 		this.credits.markAllDue();
 		this.connection.tick();
+		if (this.replies != null && !this.replies.tick()) {
+			this.connection
+				.close(new SocketTimeoutException("The peer has read nothing for " + ReplyQueue.BROKEN_SECONDS + " s"));
+		}
 	}
 
 	@Override
@@ -120,6 +126,7 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 			throw new ProtocolException("The peer did not identify itself");
 		}
 		this.sequences = this.listener.onHello(this, hello);
+		this.replies = new ReplyQueue(hello.sender(), this.context.replyBudget(), this.context.counters());
 		this.context.counters().connectionsChanged(1);
 		announceSubscriptions();
 		this.announcements.add(new Frame.Welcome(this.listener.runId()));
@@ -164,18 +171,23 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 
 	private PartialContent beginRequest(MemberUri sender, Frame.Request request) {
 		String topic = request.topic();
-		long id = request.id();
 		int length = request.length();
 		Runnable onDone = () -> addCredit(topic, ByteBudget.costOf(length));
+		ReplyQueue queue = Objects.requireNonNull(this.replies);
+		long deadline = now() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
+		long id = request.id();
+		BiConsumer<ReplyStatus, byte[]> reply = (status, content) -> {
+			queue.add(topic, id, status, content, deadline - now());
+			this.connection.wake();
+		};
 		TopicInbox inbox = this.topics.withResponder(topic);
 		if (inbox != null && inbox.tryReserve(length)) {
-			long deadline = this.context.nanoTime().getAsLong()
-					+ TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
-			return PartialContent.kept(length, (content) -> inbox.addRequest(sender, content, deadline,
-					(status, reply) -> reply(id, status, reply), onDone), () -> inbox.release(length));
+			return PartialContent.kept(length,
+					(content) -> inbox.addRequest(sender, content, deadline, queue.gateFor(topic), reply, onDone),
+					() -> inbox.release(length));
 		}
 		return PartialContent.skipped(length, () -> {
-			reply(id, (inbox != null) ? ReplyStatus.QUEUE_FULL : ReplyStatus.NO_RESPONDER, new byte[0]);
+			reply.accept((inbox != null) ? ReplyStatus.QUEUE_FULL : ReplyStatus.NO_RESPONDER, new byte[0]);
 			onDone.run();
 		});
 	}
@@ -188,10 +200,8 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 		}
 	}
 
-	/** May be called by any thread. */
-	private void reply(long requestId, ReplyStatus status, byte[] content) {
-		this.replies.add(requestId, status, content);
-		this.connection.wake();
+	private long now() {
+		return this.context.nanoTime().getAsLong();
 	}
 
 	/** May be called by any thread. */
@@ -212,7 +222,7 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 		}
 		Frame frame = this.announcements.poll();
 		frame = (frame != null) ? frame : this.credits.nextFrame(sender);
-		return (frame != null) ? frame : this.replies.nextFrame(maxChunkBytes);
+		return (frame != null) ? frame : Objects.requireNonNull(this.replies).nextFrame(maxChunkBytes);
 	}
 
 	@SuppressWarnings("ReferenceEquality") // Each change creates a new set
@@ -234,7 +244,11 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 	public void onClosed(Throwable cause) {
 		this.partials.values().forEach(PartialContent::abort);
 		this.partials.clear();
-		this.replies.close();
+		if (this.replies != null) {
+			MessageFailure failure = (cause instanceof MessageException known) ? known.reason()
+					: MessageFailure.UNREACHABLE;
+			this.replies.close(this.isClosedBySender ? null : failure);
+		}
 		if (this.sequences == null || cause instanceof ProtocolException) {
 			this.context.counters().rejectedConnection(cause);
 		}

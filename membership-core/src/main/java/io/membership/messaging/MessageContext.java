@@ -14,8 +14,9 @@ import io.membership.wire.encryption.ClockJumpDetector;
  * @param members the member list
  * @param directory the members that accept messages
  * @param keys the current encryption settings
- * @param outgoingBudget the memory for messages, requests and replies to be sent
+ * @param outgoingBudget the memory for messages and requests to be sent
  * @param incomingBudget the memory for received ones
+ * @param replyBudget the memory for replies to be sent
  * @param counters the statistics
  * @param nanoTime the monotonic clock
  * @param wallMicros the wall clock
@@ -23,8 +24,8 @@ import io.membership.wire.encryption.ClockJumpDetector;
  */
 record MessageContext(MessageThread thread, MessageNetwork network, ReadableMembers members,
 		ReceiverDirectory directory, Supplier<ConnectionKeys> keys, ByteBudget outgoingBudget,
-		ByteBudget incomingBudget, MessageCounters counters, LongSupplier nanoTime, LongSupplier wallMicros,
-		Supplier<RandomGenerator> random) {
+		ByteBudget incomingBudget, ReplyBudget replyBudget, MessageCounters counters, LongSupplier nanoTime,
+		LongSupplier wallMicros, Supplier<RandomGenerator> random) {
 
 	FrameConnection createConnection(boolean isClient, FrameConnection.Endpoint endpoint) {
 		ClockJumpDetector clock = new ClockJumpDetector(this.wallMicros, this.nanoTime);

@@ -89,6 +89,23 @@ final class MessageCounters {
 		}
 	}
 
+	void replyLost(MemberUri requester, String topic, MessageFailure reason) {
+		failed(reason, 1);
+		if (reason == MessageFailure.QUEUE_FULL) {
+			warn("Dropped a reply because its queue stayed full: requester={} topic={}. A requester is paused, or the"
+					+ " network is too slow. Keep fewer requests open, or send smaller replies.", requester, topic);
+		}
+		else {
+			warn("Dropped a reply because its connection has ended: requester={} topic={}. One of the two members has"
+					+ " stopped, or the network has failed.", requester, topic);
+		}
+	}
+
+	void replyRefused(String topic, MessageException cause) {
+		warn("An ask received too much: topic={}. {}. Ask fewer members at once, or send smaller replies.", topic,
+				cause.getMessage());
+	}
+
 	void gap(MessageGap gap) {
 		this.gaps.incrementAndGet();
 		this.lost.addAndGet(gap.count().orElse(0));

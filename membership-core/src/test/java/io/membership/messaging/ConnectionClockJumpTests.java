@@ -70,7 +70,7 @@ class ConnectionClockJumpTests {
 	private ScriptedConnection open(boolean isClient, Encryption encryption) {
 		ConnectionKeys keys = new ConnectionKeys(encryption, true);
 		MessageContext context = new MessageContext(this.thread, new DefaultCluster(), null, null, () -> keys, null,
-				null, null, () -> 0, () -> this.wallMicros, () -> new Random(1));
+				null, null, null, () -> 0, () -> this.wallMicros, () -> new Random(1));
 		return new ScriptedConnection((endpoint) -> context.createConnection(isClient, endpoint));
 	}
 

@@ -100,6 +100,31 @@ class MessageRequestTests {
 				MessageFailure.TIMEOUT, uri(onlyListening), MessageFailure.NO_HANDLER, uri(udpOnly),
 				MessageFailure.CANNOT_RECEIVE, uri(blocked), MessageFailure.UNREACHABLE));
 		assertThat(result.failures().get(uri(failing))).hasMessageContaining("java.io.IOException: disk full");
+		assertThat(this.client.messages().statistics().failures()).containsOnlyKeys(MessageFailure.RESPONDER_FAILED,
+				MessageFailure.TIMEOUT, MessageFailure.UNREACHABLE);
+	}
+
+	@Test
+	void askCountsNoFailureForMembersWithoutTheResponder() {
+		startMembersWithoutTheResponder();
+		assertThat(this.client.messages().ask("q", bytes(""), TIMEOUT).join().failures()).hasSize(4);
+		assertThat(this.client.messages().statistics().failures()).isEmpty();
+	}
+
+	@Test
+	void requestCountsAFailureForEachMemberWithoutTheResponder() {
+		for (Membership member : startMembersWithoutTheResponder()) {
+			assertThatThrownBy(request(member, bytes(""))::join).hasCauseInstanceOf(MessageException.class);
+		}
+		assertThat(this.client.messages().statistics().failures())
+			.isEqualTo(Map.of(MessageFailure.NO_HANDLER, 2L, MessageFailure.CANNOT_RECEIVE, 1L));
+	}
+
+	private List<Membership> startMembersWithoutTheResponder() {
+		List<Membership> members = List.of(this.cluster.start(), this.cluster.start(), this.cluster.start());
+		this.cluster.record(members.get(0), "q");
+		this.cluster.record(members.get(1), "other");
+		return members;
 	}
 
 	@Test

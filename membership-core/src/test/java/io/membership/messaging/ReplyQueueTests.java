@@ -1,0 +1,118 @@
+package io.membership.messaging;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.membership.MemberUri;
+import io.membership.MessageFailure;
+import io.membership.Messages;
+import io.membership.messaging.Frame.ReplyStatus;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the limits of the replies that wait for one requester. */
+class ReplyQueueTests {
+
+	private static final byte[] LARGE = new byte[Messages.MAX_CONTENT_BYTES];
+
+	private final MessageCounters counters = new MessageCounters(() -> 0);
+
+	/** What happens while a thread waits for room, before its time is up. */
+	private Runnable duringWait = () -> {
+	};
+
+	private final ReplyBudget budget = new ReplyBudget(() -> new CompletableFuture<>() {
+
+		@Override
+		public Boolean get(long timeout, TimeUnit unit) throws TimeoutException {
+			ReplyQueueTests.this.duringWait.run();
+			if (!isDone()) {
+				throw new TimeoutException();
+			}
+			return true;
+		}
+
+	});
+
+	private final ReplyQueue queue = queueFor("a:1");
+
+	@Test
+	void replyIsCopiedSoThatTheResponderCanReuseItsArray() {
+		byte[] content = { 1 };
+		add(this.queue, "t", content);
+		content[0] = 2;
+		assertThat(this.queue.nextFrame(10))
+			.isEqualTo(new Frame.Reply(0, ReplyStatus.OK, 1, ByteBuffer.wrap(new byte[] { 1 })));
+	}
+
+	@Test
+	void waitingRepliesHoldOnlyTheRequestsOfTheirOwnTopic() {
+		add(this.queue, "t", LARGE);
+		assertThat(List.of("t", "other")).filteredOn((topic) -> this.queue.gateFor(topic).isOpen(() -> {
+		})).containsExactly("other");
+	}
+
+	@Test
+	void replyThatFindsNoRoomInTimeBecomesAnErrorEvenIfNoByteIsFree() {
+		for (int i = 0; i < 4; i++) {
+			add(this.queue, "t", new byte[LARGE.length - ByteBudget.MESSAGE_OVERHEAD]);
+		}
+		add(this.queue, "t", new byte[1]);
+		assertThat(sendAll(this.queue)).hasSize(5).endsWith(ReplyStatus.QUEUE_FULL);
+	}
+
+	@Test
+	void replyWaitsForTheMemoryOfOtherRequesters() {
+		for (int i = 0; i < 15; i++) {
+			add(this.queue, "t" + i, LARGE);
+		}
+		ReplyQueue other = queueFor("b:1");
+		this.duringWait = () -> {
+			assertThat(this.budget.bytes().used()).isLessThanOrEqualTo(ByteBudget.TOTAL_BYTES);
+			this.queue.close(null);
+		};
+		add(other, "t", LARGE);
+		assertThat(sendAll(other)).containsExactly(ReplyStatus.OK);
+	}
+
+	@Test
+	void lostReplyToEvictionsIsNotCounted() {
+		add(this.queue, EvictionTopic.NAME, new byte[1]);
+		this.queue.close(MessageFailure.UNREACHABLE);
+		assertThat(this.counters.snapshot(0, 0).failures()).isEmpty();
+	}
+
+	@Test
+	void connectionIsBrokenOnlyAfterALongTimeWithoutProgress() {
+		add(this.queue, "t", new byte[10]);
+		for (int round = 0; round < 2; round++) {
+			assertThat(this.queue.nextFrame(1)).isNotNull();
+			for (int i = 0; i < ReplyQueue.BROKEN_SECONDS; i++) {
+				assertThat(this.queue.tick()).isTrue();
+			}
+		}
+		assertThat(this.queue.tick()).isFalse();
+	}
+
+	private ReplyQueue queueFor(String requester) {
+		return new ReplyQueue(MemberUri.parse(requester), this.budget, this.counters);
+	}
+
+	private static void add(ReplyQueue target, String topic, byte[] content) {
+		target.add(topic, 0, ReplyStatus.OK, content, 1);
+	}
+
+	private static List<ReplyStatus> sendAll(ReplyQueue source) {
+		List<ReplyStatus> statuses = new ArrayList<>();
+		while (source.nextFrame(LARGE.length) instanceof Frame.Reply reply) {
+			statuses.add(reply.status());
+		}
+		return statuses;
+	}
+
+}

@@ -1,0 +1,184 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.membership.Encryption;
+import io.membership.Membership;
+import io.membership.MessageFailure;
+import io.membership.Messages;
+import io.membership.node.MembershipFacade;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static io.membership.test.MessageCluster.uri;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests replies that wait for the network. Encryption is off to save CPU time. */
+class MessageReplyTests {
+
+	private static final byte[] PAGE = new byte[1_000_000];
+
+	/** The number of pages that exceeds the queue for one requester and topic. */
+	private static final int MANY = 20;
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog("io.membership.messaging.MessageCounters").onTestThread();
+
+	private final MessageCluster cluster = new MessageCluster(3);
+
+	private final Membership client = start();
+
+	private final Membership server = start();
+
+	private final List<CompletableFuture<byte[]>> openReplies = new ArrayList<>();
+
+	private final AtomicInteger calls = new AtomicInteger();
+
+	MessageReplyTests() {
+		this.server.messages().respond("page", (request) -> {
+			this.calls.incrementAndGet();
+			return PAGE;
+		});
+		this.server.messages().respondAsync("later", (request) -> {
+			CompletableFuture<byte[]> reply = new CompletableFuture<>();
+			this.openReplies.add(reply);
+			return reply;
+		});
+		this.cluster.run(1);
+	}
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	@Test
+	void responderWaitsForAPausedRequesterAndLosesNothing() {
+		List<CompletableFuture<byte[]>> replies = requestPagesAndFreeze();
+		this.cluster.run(1);
+		assertThat(this.calls.get()).isLessThan(5);
+		this.cluster.host(this.client).thaw();
+		assertAllArrive(replies);
+	}
+
+	@Test
+	void pausedRequesterDoesNotDelayOthers() {
+		Membership other = start();
+		requestPagesAndFreeze();
+		List<CompletableFuture<byte[]>> replies = request(other, this.server, "page", 1);
+		this.cluster.run(1);
+		assertThat(replies.get(0)).isCompleted();
+	}
+
+	@Test
+	void stopWaitsForHeldRequests() {
+		requestPagesAndFreeze();
+		assertThat(((MembershipFacade) this.server).stopListeners(() -> Duration.ofSeconds(1)))
+			.containsExactly("a listener or handler of the topic 'page'");
+	}
+
+	@Test
+	void asynchronousRepliesThatCompleteAtOnceAllArrive() {
+		List<CompletableFuture<byte[]>> replies = request(this.client, this.server, "later", MANY);
+		this.cluster.run(1);
+		this.openReplies.forEach((reply) -> reply.complete(PAGE));
+		assertAllArrive(replies);
+	}
+
+	@Test
+	void asynchronousRepliesToAPausedRequesterBlockOnlyBrieflyAndAreReported() {
+		request(this.client, this.server, "later", MANY);
+		this.cluster.run(1);
+		this.cluster.host(this.client).freeze();
+		Duration start = this.cluster.network().elapsed();
+		this.openReplies.forEach((reply) -> reply.complete(PAGE));
+		assertThat(this.cluster.network().elapsed().minus(start)).isBetween(Duration.ofSeconds(2),
+				Duration.ofSeconds(4));
+		assertThat(failures(this.server)).isEqualTo(Map.of(MessageFailure.QUEUE_FULL, MANY - 16L));
+		assertThat(this.log.warnings()).singleElement().asString().contains("Dropped a reply", "topic=later");
+	}
+
+	@Test
+	void membersWhoseRespondersCallEachOtherDoNotDeadlock() {
+		Messages messages = this.client.messages();
+		messages.respondAsync("relay", (request) -> request(this.client, this.server, "page", 1).get(0));
+		this.cluster.run(1);
+		assertAllArrive(request(this.server, this.client, "relay", MANY));
+	}
+
+	@Test
+	void repliesOfABrokenConnectionAreCountedAndLoggedOnce() {
+		requestPagesAndFreeze();
+		this.cluster.cutTcp(this.server, Duration.ofSeconds(1));
+		this.cluster.run(1);
+		assertThat(failures(this.server)).isEqualTo(Map.of(MessageFailure.UNREACHABLE, (long) MANY));
+		assertThat(this.log.warnings()).singleElement().asString().contains("Dropped a reply", "topic=page");
+	}
+
+	@Test
+	void replyToARequesterThatHasShutDownIsNoFailure() {
+		request(this.client, this.server, "later", 1);
+		this.cluster.run(1);
+		this.client.close();
+		this.cluster.run(1);
+		this.openReplies.get(0).complete(PAGE);
+		assertThat(failures(this.server)).isEmpty();
+	}
+
+	@Test
+	void replyArrivesWhileTheInboxesOfTheRequesterAreFull() {
+		Messages messages = this.client.messages();
+		List<CompletableFuture<byte[]>> replies = new ArrayList<>();
+		for (int i = 0; i < 6; i++) {
+			String topic = "blocked" + i;
+			messages.subscribe(topic, (message) -> {
+				if (replies.isEmpty()) {
+					replies.addAll(request(this.client, this.server, "page", 1));
+				}
+				replies.get(0).handle((reply, error) -> true).join();
+			});
+		}
+		for (int i = 0; i < 6; i++) {
+			boolean fits = true;
+			while (fits) {
+				fits = messages.publish("blocked" + i, PAGE).isEmpty();
+			}
+		}
+		assertThat(messages.statistics().incomingQueueBytes()).isGreaterThan((64 << 20) - 2L * PAGE.length);
+		this.cluster.run(1);
+		assertThat(replies.get(0)).isCompleted();
+	}
+
+	private Membership start() {
+		return this.cluster.start((builder) -> builder.encryption(Encryption.NONE).allowUnprotectedMessages(true));
+	}
+
+	private List<CompletableFuture<byte[]>> requestPagesAndFreeze() {
+		List<CompletableFuture<byte[]>> replies = request(this.client, this.server, "page", MANY);
+		assertThat(this.cluster.network().runUntil(() -> this.calls.get() > 0, Duration.ofSeconds(1))).isTrue();
+		this.cluster.host(this.client).freeze();
+		return replies;
+	}
+
+	private static List<CompletableFuture<byte[]>> request(Membership from, Membership to, String topic, int count) {
+		return IntStream.range(0, count)
+			.mapToObj((i) -> from.messages().request(uri(to), topic, new byte[0], Duration.ofMinutes(1)))
+			.toList();
+	}
+
+	private static void assertAllArrive(List<CompletableFuture<byte[]>> replies) {
+		assertThat(replies).allSatisfy((reply) -> assertThat(reply.join().length).isEqualTo(PAGE.length));
+	}
+
+	private static Map<MessageFailure, Long> failures(Membership node) {
+		return node.messages().statistics().failures();
+	}
+
+}
