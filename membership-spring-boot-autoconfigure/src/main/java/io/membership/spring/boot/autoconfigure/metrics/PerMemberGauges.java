@@ -1,15 +1,17 @@
 package io.membership.spring.boot.autoconfigure.metrics;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 import io.membership.Member;
 import io.membership.MemberStatus;
+import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
@@ -31,8 +33,8 @@ import io.micrometer.core.instrument.Tags;
 final class PerMemberGauges implements MembershipListener {
 
 	/**
-	 * The maximum number of members that one gauge reports. If more members are down or
-	 * flapping, the gauge reports those whose problem started first.
+	 * The maximum number of members that one gauge reports. If there are more, the gauges
+	 * report the latest failures and the most frequent rejoins, which the alerts select.
 	 */
 	static final int MAX_REPORTED_MEMBERS = 50;
 
@@ -52,6 +54,11 @@ final class PerMemberGauges implements MembershipListener {
 
 	private final MultiGauge rejoins;
 
+	/**
+	 * The members that this node saw fail, oldest first. Gossip does not carry the time of
+	 * a death, so a member that was already down when this node learned of it is omitted.
+	 * Otherwise, each new instance would report an old crash as a recent one.
+	 */
 	private final Map<MemberUri, Outage> outages = new LinkedHashMap<>();
 
 	private final RejoinCounter rejoinCounter;
@@ -75,7 +82,7 @@ final class PerMemberGauges implements MembershipListener {
 			.baseUnit("seconds")
 			.register(registry);
 		this.down = MultiGauge.builder("membership.member.down")
-			.description("Time since this node marked the member as dead or non-decryptable")
+			.description("Time since this node saw the member become dead or non-decryptable")
 			.baseUnit("seconds")
 			.register(registry);
 		this.rejoins = MultiGauge.builder("membership.member.returns")
@@ -118,7 +125,7 @@ final class PerMemberGauges implements MembershipListener {
 		if (uri.equals(this.membership.myself().uri())) {
 			refreshAll();
 		}
-		else if (updateOutage(uri, this.membership.member(uri).map(Member::status).orElse(MemberStatus.LEFT))) {
+		else if (updateOutage(event)) {
 			updateDownGauge();
 		}
 	}
@@ -129,28 +136,37 @@ final class PerMemberGauges implements MembershipListener {
 		// Check this node's own status instead of the list size, because the other
 		// members remain in the list briefly after this node has left
 		boolean isMember = self != null && self.status() != MemberStatus.LEFT;
-		this.outages.keySet().retainAll(isMember ? members.keySet() : Set.of());
-		if (isMember) {
-			members.forEach((uri, member) -> updateOutage(uri, member.status()));
-		}
-		else {
+		this.outages.keySet().removeIf((uri) -> !isMember || !isDown(members.get(uri)));
+		if (!isMember) {
 			this.onLeave.run();
 		}
 		updateDownGauge();
 		updateLocalGauges(isMember);
 	}
 
-	/**
-	 * Records a member's current status, and returns whether its outage started, changed
-	 * or ended.
-	 */
-	private boolean updateOutage(MemberUri uri, MemberStatus status) {
-		if (status != MemberStatus.DEAD && status != MemberStatus.NON_DECRYPTABLE) {
+	/** Records an event, and returns whether an outage started, changed or ended. */
+	private boolean updateOutage(MembershipEvent event) {
+		MemberUri uri = event.member().uri();
+		// The member list can be ahead of the event, for example after this node has left
+		if (!isDown(event.member()) || !isDown(this.membership.member(uri).orElse(null))) {
 			return this.outages.remove(uri) != null;
 		}
 		Outage previous = this.outages.get(uri);
+		if (previous == null && !wasRunning(event)) {
+			return false;
+		}
 		long since = (previous != null) ? previous.since() : this.clock.monotonicTime();
-		return !new Outage(status, since).equals(this.outages.put(uri, new Outage(status, since)));
+		Outage outage = new Outage(event.member().status(), since);
+		return !outage.equals(this.outages.put(uri, outage));
+	}
+
+	private static boolean isDown(@Nullable Member member) {
+		return member != null && (member.status() == MemberStatus.DEAD || member.status() == MemberStatus.NON_DECRYPTABLE);
+	}
+
+	private static boolean wasRunning(MembershipEvent event) {
+		return event instanceof MemberStatusChangedEvent change
+				&& (change.previous() == MemberStatus.ALIVE || change.previous() == MemberStatus.SUSPECT);
 	}
 
 	private void updateLocalGauges(boolean isMember) {
@@ -168,7 +184,8 @@ final class PerMemberGauges implements MembershipListener {
 
 	private void updateDownGauge() {
 		List<Row<?>> rows = new ArrayList<>();
-		this.outages.entrySet().stream().limit(MAX_REPORTED_MEMBERS).forEach((entry) -> {
+		int omitted = Math.max(this.outages.size() - MAX_REPORTED_MEMBERS, 0);
+		this.outages.entrySet().stream().skip(omitted).forEach((entry) -> {
 			long since = entry.getValue().since();
 			rows.add(row(entry.getKey(), Tags.of("status", entry.getValue().status().displayName()),
 					() -> seconds(this.clock.monotonicTime() - since)));
@@ -180,7 +197,8 @@ final class PerMemberGauges implements MembershipListener {
 		List<Row<?>> rows = new ArrayList<>();
 		this.rejoinCounter.flappingMembers()
 			.stream()
-			.limit(MAX_REPORTED_MEMBERS)
+.sorted(Comparator.comparingInt(this.rejoinCounter::count).reversed())
+.limit(MAX_REPORTED_MEMBERS)
 			.forEach((uri) -> rows.add(row(uri, Tags.empty(), () -> this.rejoinCounter.count(uri))));
 		this.rejoins.register(rows);
 	}

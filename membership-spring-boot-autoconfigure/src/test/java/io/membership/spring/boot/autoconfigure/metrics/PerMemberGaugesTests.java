@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -121,10 +122,10 @@ class PerMemberGaugesTests {
 
 	@Test
 	void stopsReportingLeftOrRemovedMember() {
-		change(OTHER, MemberStatus.DEAD);
+		crash(OTHER);
 		change(OTHER, MemberStatus.LEFT);
 		assertThat(gauges("membership.member.down")).isEmpty();
-		change(OTHER, MemberStatus.DEAD);
+		crash(OTHER);
 		Member last = Objects.requireNonNull(this.members.remove(OTHER));
 		this.listener.onEvent(new MemberRemovedEvent(last, Evidence.own(Cause.FORGOTTEN)));
 		assertThat(gauges("membership.member.down")).isEmpty();
@@ -145,20 +146,50 @@ class PerMemberGaugesTests {
 	}
 
 	@Test
-	void limitsReportedMembersAndFillsFreedSlots() {
-		for (int number = 0; number < PerMemberGauges.MAX_REPORTED_MEMBERS + 10; number++) {
-			change(MemberUri.parse("other:" + (4000 + number)), MemberStatus.DEAD);
+	void omitsMemberThatWasAlreadyDownWhenThisNodeLearnedOfIt() {
+		change(OTHER, MemberStatus.DEAD);
+		change(SELF, MemberStatus.ALIVE);
+		change(OTHER, MemberStatus.NON_DECRYPTABLE);
+		assertThat(gauges("membership.member.down")).isEmpty();
+	}
+
+	@Test
+	void secondCrashHasItsOwnAgeEvenIfItPrecedesTheEventOfTheReturn() {
+		crash(OTHER);
+		this.clock.add(Duration.ofHours(2));
+		Evidence evidence = Evidence.own(Cause.RUMOR);
+		this.listener.onEvent(new MemberStatusChangedEvent(member(OTHER, MemberStatus.ALIVE), MemberStatus.DEAD, evidence));
+		this.listener.onEvent(new MemberStatusChangedEvent(member(OTHER, MemberStatus.DEAD), MemberStatus.ALIVE, evidence));
+		assertThat(gauges("membership.member.down")).singleElement().returns(0.0, Gauge::value);
+	}
+
+	@Test
+	void reportsTheLatestFailuresAndFillsFreedSlots() {
+		for (int number = 0; number <= PerMemberGauges.MAX_REPORTED_MEMBERS; number++) {
+			crash(MemberUri.parse("other:" + (4000 + number)));
 		}
-		assertThat(gauges("membership.member.down")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
-			.noneMatch((gauge) -> "other:4050".equals(gauge.getId().getTag("member")));
-		change(MemberUri.parse("other:4000"), MemberStatus.ALIVE);
-		assertThat(gauges("membership.member.down")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
-			.anyMatch((gauge) -> "other:4050".equals(gauge.getId().getTag("member")));
+		assertThat(members("membership.member.down")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
+			.doesNotContain("other:4000");
+		change(MemberUri.parse("other:4001"), MemberStatus.ALIVE);
+		assertThat(members("membership.member.down")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
+			.contains("other:4000");
+	}
+
+	@Test
+	void reportsTheMembersThatRejoinMostOften() {
+		change(SELF, MemberStatus.ALIVE);
+		change(MemberUri.parse("third:3301"), MemberStatus.ALIVE);
+		for (int number = 0; number < PerMemberGauges.MAX_REPORTED_MEMBERS; number++) {
+			rejoin(MemberUri.parse("other:" + (4000 + number)), 2);
+		}
+		rejoin(OTHER, 4);
+		assertThat(members("membership.member.returns")).hasSize(PerMemberGauges.MAX_REPORTED_MEMBERS)
+			.contains("other:3301");
 	}
 
 	@Test
 	void reloadsMemberListWhenThisNodeRejoins() {
-		change(OTHER, MemberStatus.DEAD);
+		crash(OTHER);
 		this.members.remove(OTHER);
 		change(SELF, MemberStatus.ALIVE);
 		assertThat(gauges("membership.member.down")).isEmpty();
@@ -171,7 +202,7 @@ class PerMemberGaugesTests {
 	@Test
 	void clearsDownMembersWhenThisNodeLeaves() {
 		change(SELF, MemberStatus.ALIVE);
-		change(OTHER, MemberStatus.DEAD);
+		crash(OTHER);
 		change(SELF, MemberStatus.LEFT);
 		assertThat(gauges("membership.member.down")).isEmpty();
 	}
@@ -200,6 +231,22 @@ class PerMemberGaugesTests {
 
 	private Collection<Gauge> gauges(String name) {
 		return this.registry.find(name).gauges();
+	}
+
+	private List<String> members(String name) {
+		return gauges(name).stream().map((gauge) -> gauge.getId().getTag("member")).toList();
+	}
+
+	private void crash(MemberUri uri) {
+		change(uri, MemberStatus.ALIVE);
+		change(uri, MemberStatus.DEAD);
+	}
+
+	private void rejoin(MemberUri uri, int times) {
+		for (int time = 0; time < times; time++) {
+			change(uri, MemberStatus.DEAD);
+			change(uri, MemberStatus.ALIVE);
+		}
 	}
 
 	private void stubUnansweredFor(@Nullable Duration unanswered) {
