@@ -3,6 +3,8 @@ package io.membership.support;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,6 +89,14 @@ public final class LogThrottle {
 		return new OncePerKey<>(logger, Collections.synchronizedSet(keys));
 	}
 
+	/**
+	 * Creates a throttle with a separate interval of ten seconds for each key, so that a
+	 * frequent problem does not hide another one.
+	 */
+	public static PerKey perKey(Logger logger) {
+		return new PerKey(logger);
+	}
+
 	/** Returns whether the next line would be logged. */
 	public synchronized boolean isDue() {
 		return this.lines < this.maxLines || this.nanoTime.getAsLong() - this.intervalEndNanos >= 0;
@@ -98,6 +108,11 @@ public final class LogThrottle {
 	 */
 	public void warn(String format, @Nullable Object... arguments) {
 		log(this.logger.atWarn(), format, arguments);
+	}
+
+	/** Like {@link #warn}, for an error. */
+	public void error(String format, @Nullable Object... arguments) {
+		log(this.logger.atError(), format, arguments);
 	}
 
 	/** Like {@link #warn}, for an event with another level or with key-value pairs. */
@@ -136,6 +151,32 @@ public final class LogThrottle {
 		String shortened = (text.length() > MAX_ARGUMENT_LENGTH) ? text.substring(0, MAX_ARGUMENT_LENGTH) + "..."
 				: text;
 		return CONTROL_CHARACTER.matcher(shortened).replaceAll("?");
+	}
+
+	/** Holds a throttle for each key. The keys beyond a limit share one throttle. */
+	public static final class PerKey {
+
+		static final int MAX_KEYS = 64;
+
+		private final Logger logger;
+
+		private final Map<String, LogThrottle> throttles = new HashMap<>(0);
+
+		private PerKey(Logger logger) {
+			this.logger = logger;
+		}
+
+		public synchronized LogThrottle of(String key) {
+			boolean isOverLimit = this.throttles.size() >= MAX_KEYS && !this.throttles.containsKey(key);
+			return this.throttles.computeIfAbsent(isOverLimit ? "" : key, (absent) -> new LogThrottle(this.logger));
+		}
+
+		/** Returns the throttle for an exception's class and the place that threw it. */
+		public LogThrottle of(Throwable failure) {
+			StackTraceElement[] trace = failure.getStackTrace();
+			return of(failure.getClass().getName() + ((trace.length > 0) ? trace[0].toString() : ""));
+		}
+
 	}
 
 	/** Logs the first line, and drops all later ones. */

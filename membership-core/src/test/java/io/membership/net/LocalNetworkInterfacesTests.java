@@ -5,16 +5,20 @@ import java.lang.reflect.Constructor;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
+import io.membership.test.CapturedLog;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +29,15 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for {@link LocalNetworkInterfaces}.
  */
 class LocalNetworkInterfacesTests {
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog(LocalNetworkInterfaces.class).onTestThread();
+
+	@Test
+	void repeatedFailureToListTheInterfacesIsLoggedOnce() {
+		Collections.nCopies(2, new SocketException("Too many open files")).forEach(LocalNetworkInterfaces::logListingFailure);
+		assertThat(this.log.messages()).singleElement().asString().contains("Too many open files");
+	}
 
 	@Test
 	void temporaryAndBridgeAddressesAreNotPreferred(@TempDir Path directory) throws IOException {

@@ -89,4 +89,30 @@ class LogThrottleTests {
 		assertThat(this.log.events()).map(Object::toString).containsExactly("[WARN] a?b", "[WARN] c?d");
 	}
 
+	@Test
+	void frequentKeyDoesNotHideAnother() {
+		LogThrottle.PerKey throttles = LogThrottle.perKey(this.log.logger());
+		List.of("a", "a", "b").forEach((key) -> throttles.of(key).error("Failed: {}", key));
+		assertThat(this.log.events()).map(Object::toString).containsExactly("[ERROR] Failed: a", "[ERROR] Failed: b");
+	}
+
+	@Test
+	void keysBeyondTheLimitShareAThrottle() {
+		LogThrottle.PerKey throttles = LogThrottle.perKey(this.log.logger());
+		for (int key = 0; key < 2 * LogThrottle.PerKey.MAX_KEYS; key++) {
+			throttles.of("key" + key).warn("Failed");
+		}
+		assertThat(this.log.messages()).hasSize(LogThrottle.PerKey.MAX_KEYS + 1);
+	}
+
+	@Test
+	void exceptionsFromDifferentPlacesHaveTheirOwnThrottles() {
+		LogThrottle.PerKey throttles = LogThrottle.perKey(this.log.logger());
+		for (int round = 0; round < 2; round++) {
+			throttles.of(new IllegalStateException("round " + round)).warn("First");
+			throttles.of(new IllegalStateException("round " + round)).warn("Second");
+		}
+		assertThat(this.log.messages()).containsExactly("First", "Second");
+	}
+
 }

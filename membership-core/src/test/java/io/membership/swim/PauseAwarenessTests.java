@@ -81,7 +81,7 @@ class PauseAwarenessTests {
 		List<String> lines = this.log.messagesDuring(() -> answerAfterAPauseOf(Duration.ofSeconds(20)));
 		assertThat(lines).singleElement()
 			.asString()
-			.matches("This process was paused for (19\\.\\d|20\\.0) s\\. Other members .*");
+			.matches("This process was paused for (19\\.\\d|20\\.0) s\\. Other members .* a blocked log appender .*");
 	}
 
 	@Test

@@ -228,7 +228,7 @@ public final class PauseAwareClock {
 			this.loggedAtNanos = this.tickNanos;
 			logger.warn(
 					"This process was paused for {}. Other members may have suspected that it had failed. "
-							+ "Check for long garbage collections, CPU starvation or a suspended machine",
+							+ "Check for long garbage collections, CPU starvation, a blocked log appender or a suspended machine",
 					formatSeconds(late));
 		}
 		long ackTimeout = this.options.get().ackTimeout().toNanos();

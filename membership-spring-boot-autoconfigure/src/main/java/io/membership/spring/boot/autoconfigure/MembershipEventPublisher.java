@@ -5,6 +5,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipObserver;
 import io.membership.Subscription;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,8 @@ public final class MembershipEventPublisher {
 
 	private final MembershipObserver observer;
 
+	private final LogThrottle.PerKey listenerErrors = LogThrottle.perKey(logger);
+
 	private @Nullable Subscription subscription;
 
 	/**
@@ -54,7 +57,7 @@ public final class MembershipEventPublisher {
 
 	private void listenerFailed(Throwable failure) {
 		this.observer.listenerFailed();
-		logger.error("A listener of membership events failed with an exception. The listener may not have "
+		this.listenerErrors.of(failure).error("A listener of membership events failed with an exception. The listener may not have "
 				+ "processed the event. Fix the listener that the stack trace names.", failure);
 	}
 

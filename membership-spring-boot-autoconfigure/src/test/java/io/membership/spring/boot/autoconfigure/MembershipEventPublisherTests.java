@@ -1,12 +1,16 @@
 package io.membership.spring.boot.autoconfigure;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.membership.Evidence;
+import io.membership.Member;
 import io.membership.MemberIncarnationChangedEvent;
 import io.membership.MemberPayloadChangedEvent;
 import io.membership.MemberStatus;
@@ -14,11 +18,13 @@ import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
+import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.mockito.ArgumentCaptor;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -40,11 +46,15 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ApplicationEventMulticaster;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.annotation.Order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
 
 /**
  * Tests for {@link MembershipEventPublisher}.
@@ -257,6 +267,26 @@ class MembershipEventPublisherTests {
 			await().untilAsserted(() -> assertThat(events.texts).contains("payload"));
 		}
 		assertThat(events.texts).containsExactly("null->alive", "payload", "alive->left");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void repeatedFailureOfAListenerIsCountedAndLoggedOnce(CapturedOutput output) {
+		Membership node = mock();
+		MembershipObserver observer = mock();
+		try (GenericApplicationContext context = new GenericApplicationContext()) {
+		context.addApplicationListener(ApplicationListener.forPayload((event) -> {
+		throw new IllegalStateException("on purpose");
+		}));
+		context.refresh();
+		new MembershipEventPublisher(node, context, observer).start();
+		ArgumentCaptor<MembershipListener> listener = ArgumentCaptor.forClass(MembershipListener.class);
+		then(node).should().subscribe(listener.capture());
+		Member member = new Member(MemberUri.parse("other:1"), MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null);
+		Collections.nCopies(2, new MemberStatusChangedEvent(member, null, Evidence.own(Evidence.Cause.RUMOR))).forEach(listener.getValue()::onEvent);
+		}
+		assertThat(output).containsOnlyOnce("A listener of membership events failed");
+		then(observer).should(times(2)).listenerFailed();
 	}
 
 	static class RecordingListener {

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 import java.util.Map;
 
 import io.membership.EventRejectedException;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +26,12 @@ final class BusEndpointExceptionHandler {
 
 	private static final Logger logger = LoggerFactory.getLogger(BusEndpointExceptionHandler.class);
 
+	private final LogThrottle.PerKey warnings = LogThrottle.perKey(logger);
+
 	@ExceptionHandler({ MembershipBusBridge.BusDeliveryException.class, EventRejectedException.class })
 	ResponseEntity<Map<String, Object>> handleRejection(RuntimeException rejection) {
 		String reason = String.valueOf(rejection.getMessage());
-		logger.warn("A Spring Cloud Bus request failed: {}", reason);
+		this.warnings.of(rejection).warn("A Spring Cloud Bus request failed: {}", reason);
 		HttpStatus status = HttpStatus.INTERNAL_SERVER_ERROR;
 		return ResponseEntity.status(status)
 			.contentType(MediaType.APPLICATION_JSON)

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,8 @@ final class BusEventReceiver extends PublishedEventReceiver {
 	private final RollingRefreshParticipant rollingRefresh;
 
 	private final SingletonSupplier<BusConsumer> consumer;
+
+	private final LogThrottle sameIdWarning = new LogThrottle(logger);
 
 	/**
 	 * Creates a receiver.
@@ -92,7 +95,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 				RemoteApplicationEvent.class);
 		if (converted instanceof RemoteApplicationEvent remote) {
 			if (this.matcher.isFromSelf(remote) && !(remote instanceof AckRemoteApplicationEvent)) {
-				logger.warn(
+				this.sameIdWarning.warn(
 						"Spring Cloud Bus ignores an event from {}, because both instances have the same"
 								+ " 'spring.cloud.bus.id' ({}). Give each instance a unique ID.",
 						event.origin(), this.matcher.getBusId());

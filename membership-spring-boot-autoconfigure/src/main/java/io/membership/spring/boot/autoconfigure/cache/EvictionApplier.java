@@ -30,6 +30,8 @@ final class EvictionApplier {
 
 	private final LogThrottle overflowWarning = new LogThrottle(logger);
 
+	private final LogThrottle.PerKey missedWarnings = LogThrottle.perKey(logger);
+
 	EvictionApplier(ClusteredCacheRegistry registry, CacheEvictionCoordinator coordinator, CacheMeters meters) {
 		this.registry = registry;
 		this.coordinator = coordinator;
@@ -66,7 +68,7 @@ final class EvictionApplier {
 				.info("Cleared a cache, because another instance evicted entries before this one had joined: cache={} "
 						+ "reason=startup. To keep a warm-up, let an ApplicationRunner call the @Cacheable methods.",
 						cache);
-			case MISSED -> logger.warn(
+			case MISSED -> this.missedWarnings.of(cache).warn(
 					"Cleared a cache, because evictions of another instance have not arrived: cache={} reason=missed. "
 							+ "If this recurs, check for network outages, long pauses and overload.",
 					cache);

@@ -76,6 +76,8 @@ final class EvictionEventPublisher {
 
 	private final LogThrottle.OncePerKey<String> wholeCacheLog = LogThrottle.oncePerKey(logger, 1024);
 
+	private final LogThrottle.PerKey longNameErrors = LogThrottle.perKey(logger);
+
 	private volatile long published;
 
 	/** The consecutive attempts that the rate limit has cut short. */
@@ -190,7 +192,7 @@ final class EvictionEventPublisher {
 		if (overflowed.add(cache)) {
 			return publishFirst(waiting, overflowed);
 		}
-		logger.error("Failed to publish evictions, because the name of the cache does not fit in a packet: cache={}. "
+		this.longNameErrors.of(cache).error("Failed to publish evictions, because the name of the cache does not fit in a packet: cache={}. "
 				+ "Other instances may keep stale values.", cache);
 		return countFirst(waiting, overflowed, 1);
 	}

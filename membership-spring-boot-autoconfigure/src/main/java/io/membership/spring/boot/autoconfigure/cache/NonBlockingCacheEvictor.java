@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -18,6 +17,7 @@ import java.util.function.Function;
 
 import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,11 +66,9 @@ final class NonBlockingCacheEvictor {
 
 	private final Map<EvictionTarget, Eviction> overdue = new ConcurrentHashMap<>();
 
-	/**
-	 * The caches whose most recent eviction failed. Further failures of these caches are
-	 * not logged.
-	 */
-	private final Set<EvictionTarget> failingCaches = ConcurrentHashMap.newKeySet();
+	private final LogThrottle.PerKey failureErrors = LogThrottle.perKey(logger);
+
+	private final LogThrottle.PerKey blockedWarnings = LogThrottle.perKey(logger);
 
 	/**
 	 * Creates an evictor, which starts threads on demand.
@@ -114,8 +112,7 @@ final class NonBlockingCacheEvictor {
 	void evictOnCallingThread(EvictionTarget entries, Consumer<EvictionTarget> removal) {
 		try {
 			removal.accept(entries);
-			this.failingCaches.remove(entries.forWholeCache());
-		}
+			}
 		catch (Throwable ex) {
 			reportFailure(entries, ex);
 		}
@@ -163,10 +160,7 @@ final class NonBlockingCacheEvictor {
 		return this.overdue.containsKey(entry) || this.overdue.containsKey(entry.forWholeCache());
 	}
 
-	/**
-	 * Logs a failed eviction. Further failures of the same cache are not logged until an
-	 * eviction from that cache succeeds.
-	 */
+	/** Counts and logs a failed eviction. */
 	void reportFailure(EvictionTarget entries, Throwable failure) {
 		this.tracing.recordError(failure);
 		// A cache manager that has been destroyed rejects evictions, and serves no values
@@ -174,10 +168,8 @@ final class NonBlockingCacheEvictor {
 			return;
 		}
 		this.meters.countEvictions(entries.cache(), "failed", 1);
-		if (this.failingCaches.add(entries.forWholeCache())) {
-			logger.error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
+		this.failureErrors.of(entries.cache()).error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
 					entries.cache(), ClassUtils.getUserClass(entries.manager()).getName(), failure);
-		}
 	}
 
 	void close() {
@@ -349,7 +341,7 @@ final class NonBlockingCacheEvictor {
 
 		private void warnIfStillBlocked() {
 			if (this.finished.getCount() > 0) {
-				logger.warn("A cache eviction is blocked. A cache loader or a @Cacheable method is probably hanging. "
+				NonBlockingCacheEvictor.this.blockedWarnings.of(this.entries.cache()).warn("A cache eviction is blocked. A cache loader or a @Cacheable method is probably hanging. "
 						+ "Until the eviction finishes, reads of {} bypass the cache. Add a timeout to the code "
 						+ "that loads the cached value. cache={}",
 						(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());

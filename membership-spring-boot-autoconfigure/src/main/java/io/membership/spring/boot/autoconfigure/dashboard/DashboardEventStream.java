@@ -28,6 +28,7 @@ import io.membership.MembershipListener;
 import io.membership.concurrent.Threads;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +110,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	private final Set<MemberUri> changedMembers = new LinkedHashSet<>();
 
 	private final Map<MemberUri, Reachability> reachability = new HashMap<>();
+
+	private final LogThrottle.PerKey failureWarnings = LogThrottle.perKey(logger);
 
 	private long lastChangeId;
 
@@ -334,17 +337,17 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 		}
 	}
 
-	private static void scheduleEvery(ScheduledExecutorService executor, Duration period, Runnable task) {
+	private void scheduleEvery(ScheduledExecutorService executor, Duration period, Runnable task) {
 		Future<?> unused = executor.scheduleWithFixedDelay(() -> runAndLogFailure(task), period.toMillis(),
 				period.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
-	private static void runAndLogFailure(Runnable task) {
+	void runAndLogFailure(Runnable task) {
 		try {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			logger.warn("This instance failed to send an update to open membership dashboards. The dashboards may"
+			this.failureWarnings.of(ex).warn("This instance failed to send an update to open membership dashboards. The dashboards may"
 					+ " show outdated data. If a dashboard stays outdated, reload its page.", ex);
 		}
 	}

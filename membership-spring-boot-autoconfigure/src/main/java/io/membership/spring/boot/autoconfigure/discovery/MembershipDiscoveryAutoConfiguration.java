@@ -20,6 +20,7 @@ import io.membership.spring.boot.autoconfigure.internal.FinalActions;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import java.util.function.Consumer;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -123,9 +124,10 @@ public final class MembershipDiscoveryAutoConfiguration {
 		CoalescingCallbackQueue queue = CoalescingCallbackQueue.start("membership-heartbeat",
 				platform.getIfAvailable(() -> Platform.REAL)::createEventThread);
 		NodeState.watch(membership, queue);
-		return new DiscoveryHeartbeatEventPublisher(new ContextHierarchyEventPublisher(context, (failure) -> {
+		Consumer<Throwable> failureLog = DiscoveryHeartbeatEventPublisher.listenerFailureLog();
+return new DiscoveryHeartbeatEventPublisher(new ContextHierarchyEventPublisher(context, (failure) -> {
 			ContextHierarchyEventPublisher.countFailure(context);
-			DiscoveryHeartbeatEventPublisher.logListenerFailure(failure);
+			failureLog.accept(failure);
 		}), queue);
 	}
 

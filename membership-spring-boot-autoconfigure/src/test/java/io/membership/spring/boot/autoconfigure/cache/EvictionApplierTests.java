@@ -160,6 +160,14 @@ class EvictionApplierTests {
 		assertThat(this.instance.count(CLEARS, "cache", "prices", "reason", name)).isOne();
 	}
 
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void repeatedClearsAfterMissedEvictionsAreLoggedOnce(CapturedOutput output) {
+		apply(Map.of("prices", ClearReason.MISSED));
+		apply(Map.of("prices", ClearReason.MISSED));
+		assertThat(output).containsOnlyOnce("cache=prices reason=missed");
+	}
+
 	private void apply(Eviction... evictions) {
 		apply(Map.of(), evictions);
 	}

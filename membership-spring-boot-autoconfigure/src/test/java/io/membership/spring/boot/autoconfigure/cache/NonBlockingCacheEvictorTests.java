@@ -192,15 +192,22 @@ class NonBlockingCacheEvictorTests {
 	}
 
 	@Test
-	void failureStopsNoLaterStepAndIsLoggedOnceUntilARemovalSucceeds(CapturedOutput output) {
+	void failuresStopNoLaterStepAndAreLoggedOnce(CapturedOutput output) {
 		Step failing = step(target("broken", 1), false, (entries) -> {
 			throw new LinkageError("no connection");
 		});
 		this.evictor.evictInOrder(List.of(failing, failing, step(target("broken", 2), false, this::note), failing));
 		assertThat(this.calls).containsExactly("broken/2");
-		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("cache=broken")).hasSize(2);
+		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("cache=broken")).hasSize(1);
 		assertThat(this.meters.get("membership.cache.evictions").tag("direction", "failed").counter().count())
 			.isEqualTo(3);
+	}
+
+	@Test
+	void blockedRemovalsOfOneCacheAreLoggedOnce(CapturedOutput output) {
+		this.evictor.evictInOrder(List.of(blocked("slow", 1), blocked("slow", 2)));
+		this.watchdogTasks.forEach(Runnable::run);
+		assertThat(output).containsOnlyOnce("cache=slow");
 	}
 
 	@Test

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import io.membership.spring.boot.autoconfigure.discovery.internal.calls.AffinityKeyExtractor;
 import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.EjectedInstanceTracker;
 import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.PassiveHealthCheck;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,8 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 
 	private final @Nullable PassiveHealthCheck healthCheck;
 
+	private final LogThrottle emptyWarning = new LogThrottle(logger);
+
 	MembershipLoadBalancer(String service, ObjectProvider<ServiceInstanceListSupplier> supplier,
 			LoadBalancingPolicy policy, AffinityKeyExtractor keyExtractor, @Nullable PassiveHealthCheck healthCheck) {
 		this.service = service;
@@ -63,7 +66,7 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 
 	private Response<ServiceInstance> toResponse(List<ServiceInstance> instances, @Nullable String key) {
 		if (instances.isEmpty()) {
-			logger.warn("No servers available for service: {}", this.service);
+			this.emptyWarning.warn("No servers available for service: {}", this.service);
 			return new EmptyResponse();
 		}
 		ServiceInstance chosen = this.policy.choose(

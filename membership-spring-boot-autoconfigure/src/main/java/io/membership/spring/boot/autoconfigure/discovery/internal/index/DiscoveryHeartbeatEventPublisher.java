@@ -1,8 +1,10 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.index;
 
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.membership.node.listeners.CoalescingCallbackQueue;
+import io.membership.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,8 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 
 	};
 
+	private final Consumer<Throwable> failureLog = listenerFailureLog();
+
 	/**
 	 * The sequence number of the latest change to the service instances. It becomes the
 	 * value of the event.
@@ -86,14 +90,16 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 				this.publisher.publishEvent(new HeartbeatEvent(this, pendingVersion));
 			}
 			catch (RuntimeException ex) {
-				logListenerFailure(ex);
+				this.failureLog.accept(ex);
 			}
 
 		}
 	}
 
-	public static void logListenerFailure(Throwable failure) {
-		logger.warn(
+	/** Returns a handler that logs the exceptions of listeners. */
+	public static Consumer<Throwable> listenerFailureLog() {
+		LogThrottle.PerKey warnings = LogThrottle.perKey(logger);
+		return (failure) -> warnings.of(failure).warn(
 				"A HeartbeatEvent listener failed, so it may have missed a change of the discovered service instances. Fix the listener named in the stack trace.",
 				failure);
 	}

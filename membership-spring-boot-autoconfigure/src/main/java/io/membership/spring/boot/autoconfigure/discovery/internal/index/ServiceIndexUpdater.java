@@ -19,6 +19,7 @@ import io.membership.node.listeners.InternalListener;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.HealthEntry;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
+import io.membership.support.LogThrottle;
 import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,8 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 	private final boolean includeSuspects;
 
 	private final List<ServiceChangeListener> listeners;
+
+	private final LogThrottle.PerKey listenerWarnings = LogThrottle.perKey(logger);
 
 	private @Nullable Subscription subscription;
 
@@ -192,7 +195,7 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 				listener.servicesChanged(change.services(), change.version());
 			}
 			catch (RuntimeException ex) {
-				logger.warn(
+				this.listenerWarnings.of(ex).warn(
 						"Service discovery reported a change to the services {}, but a listener failed to process"
 								+ " it. That listener may keep using an outdated list of service instances.",
 						change.services(), ex);

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.index;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -92,6 +93,12 @@ class DiscoveryHeartbeatEventPublisherTests {
 		change(2);
 		awaitHeartbeats(1L, 2L);
 		assertThat(output).contains("A HeartbeatEvent listener failed", "on purpose");
+	}
+
+	@Test
+	void repeatedFailureOfAListenerIsLoggedOnce(CapturedOutput output) {
+		Collections.nCopies(2, new IllegalStateException()).forEach(DiscoveryHeartbeatEventPublisher.listenerFailureLog());
+		assertThat(output).containsOnlyOnce("A HeartbeatEvent listener failed");
 	}
 
 	@Test

@@ -20,7 +20,10 @@ import io.membership.Subscription;
 import io.membership.spring.boot.autoconfigure.discovery.TestServiceInstances;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.mockito.ArgumentCaptor;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -196,6 +199,17 @@ class ServiceIndexUpdaterTests {
 			.getPhase()).isEqualTo(Integer.MAX_VALUE);
 		updater.destroy();
 		then(this.subscription).should().close();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void repeatedFailureOfAListenerIsLoggedOnce(CapturedOutput output) {
+		start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, this.doubtful, false, 0, List.of((services, version) -> {
+		throw new IllegalStateException("no");
+		})));
+		change("a:1", MemberStatus.ALIVE, ORDERS);
+		change("b:1", MemberStatus.ALIVE, ORDERS);
+		assertThat(output).containsOnlyOnce("but a listener failed");
 	}
 
 	private ServiceIndexUpdater started(boolean includeSuspects) {

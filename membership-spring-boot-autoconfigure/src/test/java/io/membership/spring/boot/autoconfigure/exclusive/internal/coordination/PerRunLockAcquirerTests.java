@@ -9,9 +9,12 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.Calle
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -310,6 +313,21 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		isInProgress.set(false);
 		this.process.heartbeat();
 		assertThat(holder()).isZero();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void repeatedTimeoutsAreLoggedOnce(CapturedOutput output) {
+		ExclusiveJob job = this.process.unscheduledJob(LOCK);
+		JobProcess other = startIdleHolder();
+		other.registry.lock(LOCK).keepFor(Long.MAX_VALUE / 2);
+		this.process.source.beforeEach("WHERE NAME IN", () -> {
+		this.database.advance(15_000);
+		other.heartbeat();
+		});
+		this.process.run(job);
+		this.process.heartbeat().heartbeat().run(job);
+		assertThat(output).containsOnlyOnce("did not become free in time");
 	}
 
 	private void passTimeWithEachRead(long millis) {

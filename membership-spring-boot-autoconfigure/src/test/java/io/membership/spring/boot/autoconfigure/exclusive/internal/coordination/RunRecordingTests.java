@@ -23,9 +23,12 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Script
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.StubDriver;
 import io.membership.spring.boot.exclusive.LeaseLostException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -271,6 +274,33 @@ class RunRecordingTests extends AbstractJobProcessTests {
 						})));
 		}
 		assertThat(driver.connection(driver.connections().size() - 1).calls()).contains("abort");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void repeatedFailureToStoreAStartIsLoggedOnce(CapturedOutput output) {
+		JobProcess process = start();
+		ExclusiveJob job = process.unscheduledJob(LOCK);
+		process.coordinator.storage().close();
+		process.run(job);
+		process.run(job);
+		assertThat(output).containsOnlyOnce("its start could not be recorded");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void repeatedlySkippedInnerCallIsLoggedOnce(CapturedOutput output) {
+		JobProcess process = start();
+		JobProcess other = start();
+		LocalLockState inner = process.registry.lock(LOCK);
+		other.registry.holdPerRun(LOCK);
+		other.run(other.unscheduledJob(LOCK), (running) -> runsOnAnotherThread(() -> process.heartbeat().runAndRelease("outer", (outer) -> {
+		for (int call = 0; call < 2; call++) {
+		process.coordinator.runner().run(inner, null, null, (lease) -> {
+		});
+		}
+		})));
+		assertThat(output).containsOnlyOnce("called another @Exclusive method");
 	}
 
 }
