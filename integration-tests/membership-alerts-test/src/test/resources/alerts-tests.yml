@@ -583,3 +583,23 @@ tests:
             value: 1
       - expr: ALERTS
         eval_time: 18m
+
+  - name: an instance keeps skipping two jobs, of which one has an owner in a long run
+    interval: 15s
+    input_series:
+      - series: membership_ownership_calls_total{work="import", outcome="skipped", job="orders", instance="a:8080"}
+        values: 0+1x80
+      - series: membership_ownership_calls_total{work="import", outcome="run", job="orders", instance="b:8080"}
+        values: 1x80
+      - series: membership_ownership_owned{work="import", job="orders", instance="b:8080"}
+        values: 1x80
+      - series: membership_ownership_calls_total{work="report", outcome="skipped", job="orders", instance="a:8080"}
+        values: 0+1x80
+      - series: membership_ownership_owned{work="report", job="orders", instance="a:8080"}
+        values: 0x80
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 15m
+        exp_samples:
+          - labels: ALERTS{alertname="MembershipJobLosesRuns", alertstate="firing", severity="warning", work="report", reason="no-owner"}
+            value: 1

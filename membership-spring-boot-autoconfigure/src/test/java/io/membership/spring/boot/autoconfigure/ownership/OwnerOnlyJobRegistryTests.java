@@ -11,6 +11,8 @@ import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -121,6 +123,18 @@ class OwnerOnlyJobRegistryTests {
 			runner.withConfiguration(AutoConfigurations.of(MembershipOwnershipAutoConfiguration.class))
 				.run((child) -> assertThat(parent.getBean(Membership.class).workNames()).as("with the suggested fix")
 					.contains("job"));
+		});
+	}
+
+	@Test
+	void gaugeShowsTheOwnershipOfEarlierAndLaterJobs() {
+		this.contextRunner.withBean(Job.class).run((context) -> {
+			MeterRegistry meters = new SimpleMeterRegistry();
+			context.getBean(OwnershipMetrics.class).bindTo(meters);
+			context.getBean(OwnerOnlyJobRegistry.class).role("later");
+			context.getBean(Membership.class).ownership("later").setMinimumMembers(2);
+			await().until(() -> meters.get("membership.ownership.owned").tag("work", "job").gauge().value() == 1);
+			await().until(() -> meters.get("membership.ownership.owned").tag("work", "later").gauge().value() == 0);
 		});
 	}
 
