@@ -35,7 +35,8 @@ class LocalNetworkInterfacesTests {
 
 	@Test
 	void repeatedFailureToListTheInterfacesIsLoggedOnce() {
-		Collections.nCopies(2, new SocketException("Too many open files")).forEach(LocalNetworkInterfaces::logListingFailure);
+		Collections.nCopies(2, new SocketException("Too many open files"))
+			.forEach(LocalNetworkInterfaces::logListingFailure);
 		assertThat(this.log.messages()).singleElement().asString().contains("Too many open files");
 	}
 

@@ -226,9 +226,8 @@ public final class PauseAwareClock {
 				&& dueNanos - this.loggedAtNanos >= ((late > this.loggedPauseNanos) ? 0 : LOG_INTERVAL_NANOS)) {
 			this.loggedPauseNanos = late;
 			this.loggedAtNanos = this.tickNanos;
-			logger.warn(
-					"This process was paused for {}. Other members may have suspected that it had failed. "
-							+ "Check for long garbage collections, CPU starvation, a blocked log appender or a suspended machine",
+			logger.warn("This process was paused for {}. Other members may have suspected that it had failed. "
+					+ "Check for long garbage collections, CPU starvation, a blocked log appender or a suspended machine",
 					formatSeconds(late));
 		}
 		long ackTimeout = this.options.get().ackTimeout().toNanos();

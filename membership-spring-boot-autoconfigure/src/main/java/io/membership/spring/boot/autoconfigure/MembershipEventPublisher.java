@@ -57,8 +57,9 @@ public final class MembershipEventPublisher {
 
 	private void listenerFailed(Throwable failure) {
 		this.observer.listenerFailed();
-		this.listenerErrors.of(failure).error("A listener of membership events failed with an exception. The listener may not have "
-				+ "processed the event. Fix the listener that the stack trace names.", failure);
+		this.listenerErrors.of(failure)
+			.error("A listener of membership events failed with an exception. The listener may not have "
+					+ "processed the event. Fix the listener that the stack trace names.", failure);
 	}
 
 	/**

@@ -275,15 +275,17 @@ class MembershipEventPublisherTests {
 		Membership node = mock();
 		MembershipObserver observer = mock();
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
-		context.addApplicationListener(ApplicationListener.forPayload((event) -> {
-		throw new IllegalStateException("on purpose");
-		}));
-		context.refresh();
-		new MembershipEventPublisher(node, context, observer).start();
-		ArgumentCaptor<MembershipListener> listener = ArgumentCaptor.forClass(MembershipListener.class);
-		then(node).should().subscribe(listener.capture());
-		Member member = new Member(MemberUri.parse("other:1"), MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null);
-		Collections.nCopies(2, new MemberStatusChangedEvent(member, null, Evidence.own(Evidence.Cause.RUMOR))).forEach(listener.getValue()::onEvent);
+			context.addApplicationListener(ApplicationListener.forPayload((event) -> {
+				throw new IllegalStateException("on purpose");
+			}));
+			context.refresh();
+			new MembershipEventPublisher(node, context, observer).start();
+			ArgumentCaptor<MembershipListener> listener = ArgumentCaptor.forClass(MembershipListener.class);
+			then(node).should().subscribe(listener.capture());
+			Member member = new Member(MemberUri.parse("other:1"), MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null,
+					null, null);
+			Collections.nCopies(2, new MemberStatusChangedEvent(member, null, Evidence.own(Evidence.Cause.RUMOR)))
+				.forEach(listener.getValue()::onEvent);
 		}
 		assertThat(output).containsOnlyOnce("A listener of membership events failed");
 		then(observer).should(times(2)).listenerFailed();

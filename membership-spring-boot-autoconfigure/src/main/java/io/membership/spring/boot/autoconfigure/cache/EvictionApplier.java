@@ -68,10 +68,9 @@ final class EvictionApplier {
 				.info("Cleared a cache, because another instance evicted entries before this one had joined: cache={} "
 						+ "reason=startup. To keep a warm-up, let an ApplicationRunner call the @Cacheable methods.",
 						cache);
-			case MISSED -> this.missedWarnings.of(cache).warn(
-					"Cleared a cache, because evictions of another instance have not arrived: cache={} reason=missed. "
-							+ "If this recurs, check for network outages, long pauses and overload.",
-					cache);
+			case MISSED -> this.missedWarnings.of(cache)
+				.warn("Cleared a cache, because evictions of another instance have not arrived: cache={} reason=missed. "
+						+ "If this recurs, check for network outages, long pauses and overload.", cache);
 			case OVERFLOW -> this.overflowWarning.warn(
 					"Cleared a cache, because another instance evicted more keys than it could send: cache={} reason=overflow. "
 							+ "Let the instances connect over TCP, or spread bulk changes over time.",

@@ -192,8 +192,9 @@ final class EvictionEventPublisher {
 		if (overflowed.add(cache)) {
 			return publishFirst(waiting, overflowed);
 		}
-		this.longNameErrors.of(cache).error("Failed to publish evictions, because the name of the cache does not fit in a packet: cache={}. "
-				+ "Other instances may keep stale values.", cache);
+		this.longNameErrors.of(cache)
+			.error("Failed to publish evictions, because the name of the cache does not fit in a packet: cache={}. "
+					+ "Other instances may keep stale values.", cache);
 		return countFirst(waiting, overflowed, 1);
 	}
 

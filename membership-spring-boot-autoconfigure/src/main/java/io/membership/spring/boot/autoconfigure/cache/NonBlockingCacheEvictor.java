@@ -112,7 +112,7 @@ final class NonBlockingCacheEvictor {
 	void evictOnCallingThread(EvictionTarget entries, Consumer<EvictionTarget> removal) {
 		try {
 			removal.accept(entries);
-			}
+		}
 		catch (Throwable ex) {
 			reportFailure(entries, ex);
 		}
@@ -168,8 +168,9 @@ final class NonBlockingCacheEvictor {
 			return;
 		}
 		this.meters.countEvictions(entries.cache(), "failed", 1);
-		this.failureErrors.of(entries.cache()).error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}",
-					entries.cache(), ClassUtils.getUserClass(entries.manager()).getName(), failure);
+		this.failureErrors.of(entries.cache())
+			.error("A cache eviction failed, so the cache may keep stale values: cache={} manager={}", entries.cache(),
+					ClassUtils.getUserClass(entries.manager()).getName(), failure);
 	}
 
 	void close() {
@@ -341,10 +342,11 @@ final class NonBlockingCacheEvictor {
 
 		private void warnIfStillBlocked() {
 			if (this.finished.getCount() > 0) {
-				NonBlockingCacheEvictor.this.blockedWarnings.of(this.entries.cache()).warn("A cache eviction is blocked. A cache loader or a @Cacheable method is probably hanging. "
-						+ "Until the eviction finishes, reads of {} bypass the cache. Add a timeout to the code "
-						+ "that loads the cached value. cache={}",
-						(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());
+				NonBlockingCacheEvictor.this.blockedWarnings.of(this.entries.cache())
+					.warn("A cache eviction is blocked. A cache loader or a @Cacheable method is probably hanging. "
+							+ "Until the eviction finishes, reads of {} bypass the cache. Add a timeout to the code "
+							+ "that loads the cached value. cache={}",
+							(this.entries.key() != null) ? "the evicted key" : "every key", this.entries.cache());
 			}
 		}
 

@@ -347,8 +347,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			task.run();
 		}
 		catch (RuntimeException ex) {
-			this.failureWarnings.of(ex).warn("This instance failed to send an update to open membership dashboards. The dashboards may"
-					+ " show outdated data. If a dashboard stays outdated, reload its page.", ex);
+			this.failureWarnings.of(ex)
+				.warn("This instance failed to send an update to open membership dashboards. The dashboards may"
+						+ " show outdated data. If a dashboard stays outdated, reload its page.", ex);
 		}
 	}
 

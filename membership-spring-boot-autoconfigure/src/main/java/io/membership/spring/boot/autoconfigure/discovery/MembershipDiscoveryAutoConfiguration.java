@@ -125,7 +125,7 @@ public final class MembershipDiscoveryAutoConfiguration {
 				platform.getIfAvailable(() -> Platform.REAL)::createEventThread);
 		NodeState.watch(membership, queue);
 		Consumer<Throwable> failureLog = DiscoveryHeartbeatEventPublisher.listenerFailureLog();
-return new DiscoveryHeartbeatEventPublisher(new ContextHierarchyEventPublisher(context, (failure) -> {
+		return new DiscoveryHeartbeatEventPublisher(new ContextHierarchyEventPublisher(context, (failure) -> {
 			ContextHierarchyEventPublisher.countFailure(context);
 			failureLog.accept(failure);
 		}), queue);

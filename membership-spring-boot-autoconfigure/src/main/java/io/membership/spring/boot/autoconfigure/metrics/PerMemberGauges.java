@@ -55,9 +55,9 @@ final class PerMemberGauges implements MembershipListener {
 	private final MultiGauge rejoins;
 
 	/**
-	 * The members that this node saw fail, oldest first. Gossip does not carry the time of
-	 * a death, so a member that was already down when this node learned of it is omitted.
-	 * Otherwise, each new instance would report an old crash as a recent one.
+	 * The members that this node saw fail, oldest first. Gossip does not carry the time
+	 * of a death, so a member that was already down when this node learned of it is
+	 * omitted. Otherwise, each new instance would report an old crash as a recent one.
 	 */
 	private final Map<MemberUri, Outage> outages = new LinkedHashMap<>();
 
@@ -161,7 +161,8 @@ final class PerMemberGauges implements MembershipListener {
 	}
 
 	private static boolean isDown(@Nullable Member member) {
-		return member != null && (member.status() == MemberStatus.DEAD || member.status() == MemberStatus.NON_DECRYPTABLE);
+		return member != null
+				&& (member.status() == MemberStatus.DEAD || member.status() == MemberStatus.NON_DECRYPTABLE);
 	}
 
 	private static boolean wasRunning(MembershipEvent event) {
@@ -197,8 +198,8 @@ final class PerMemberGauges implements MembershipListener {
 		List<Row<?>> rows = new ArrayList<>();
 		this.rejoinCounter.flappingMembers()
 			.stream()
-.sorted(Comparator.comparingInt(this.rejoinCounter::count).reversed())
-.limit(MAX_REPORTED_MEMBERS)
+			.sorted(Comparator.comparingInt(this.rejoinCounter::count).reversed())
+			.limit(MAX_REPORTED_MEMBERS)
 			.forEach((uri) -> rows.add(row(uri, Tags.empty(), () -> this.rejoinCounter.count(uri))));
 		this.rejoins.register(rows);
 	}

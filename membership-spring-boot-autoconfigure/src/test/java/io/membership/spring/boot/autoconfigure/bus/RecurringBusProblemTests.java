@@ -28,7 +28,8 @@ class RecurringBusProblemTests {
 
 	@Test
 	void rejectedRequestsAreLoggedOnce(CapturedOutput output) {
-		Collections.nCopies(2, new EventRejectedException("too many")).forEach(new BusEndpointExceptionHandler()::handleRejection);
+		Collections.nCopies(2, new EventRejectedException("too many"))
+			.forEach(new BusEndpointExceptionHandler()::handleRejection);
 		assertThat(output).containsOnlyOnce("A Spring Cloud Bus request failed");
 	}
 
@@ -43,7 +44,8 @@ class RecurringBusProblemTests {
 			context.getBeanFactory().registerSingleton("consumer", mock(CustomConsumer.class));
 			context.refresh();
 			BusEventReceiver receiver = new BusEventReceiver(mock(), converter, matcher, null, context);
-			Collections.nCopies(2, new PublishedEvent("bus", "{}", MemberUri.parse("other:1"), Duration.ZERO)).forEach(receiver::receive);
+			Collections.nCopies(2, new PublishedEvent("bus", "{}", MemberUri.parse("other:1"), Duration.ZERO))
+				.forEach(receiver::receive);
 		}
 		assertThat(output).containsOnlyOnce("Spring Cloud Bus ignores an event");
 	}

@@ -265,8 +265,8 @@ class EvictionEventPublisherTests {
 	void nameThatFitsInNoEventIsLoggedOnce(CapturedOutput output) {
 		this.node.fitsInPacket = (event) -> !event.containsKey("long name");
 		for (int round = 0; round < 2; round++) {
-		evict("long name", 1);
-		this.publisher.publish();
+			evict("long name", 1);
+			this.publisher.publish();
 		}
 		assertThat(output).containsOnlyOnce("the name of the cache does not fit");
 	}

@@ -158,8 +158,10 @@ class PerMemberGaugesTests {
 		crash(OTHER);
 		this.clock.add(Duration.ofHours(2));
 		Evidence evidence = Evidence.own(Cause.RUMOR);
-		this.listener.onEvent(new MemberStatusChangedEvent(member(OTHER, MemberStatus.ALIVE), MemberStatus.DEAD, evidence));
-		this.listener.onEvent(new MemberStatusChangedEvent(member(OTHER, MemberStatus.DEAD), MemberStatus.ALIVE, evidence));
+		this.listener
+			.onEvent(new MemberStatusChangedEvent(member(OTHER, MemberStatus.ALIVE), MemberStatus.DEAD, evidence));
+		this.listener
+			.onEvent(new MemberStatusChangedEvent(member(OTHER, MemberStatus.DEAD), MemberStatus.ALIVE, evidence));
 		assertThat(gauges("membership.member.down")).singleElement().returns(0.0, Gauge::value);
 	}
 

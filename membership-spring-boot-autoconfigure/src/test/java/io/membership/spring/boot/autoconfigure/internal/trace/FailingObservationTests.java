@@ -25,7 +25,8 @@ class FailingObservationTests {
 		registry.observationConfig().observationHandler((context) -> {
 			throw new IllegalStateException("on purpose");
 		});
-		ClusterEventTracing tracing = new ClusterEventTracing(new StaticListableBeanFactory(Map.of("registry", registry, "tracer", mock(Tracer.class))));
+		ClusterEventTracing tracing = new ClusterEventTracing(
+				new StaticListableBeanFactory(Map.of("registry", registry, "tracer", mock(Tracer.class))));
 		tracing.afterSingletonsInstantiated();
 		Membership node = mock();
 		tracing.publish(node, "order", "first");

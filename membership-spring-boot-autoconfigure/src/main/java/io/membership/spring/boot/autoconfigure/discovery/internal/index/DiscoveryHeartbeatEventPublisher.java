@@ -99,9 +99,9 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 	/** Returns a handler that logs the exceptions of listeners. */
 	public static Consumer<Throwable> listenerFailureLog() {
 		LogThrottle.PerKey warnings = LogThrottle.perKey(logger);
-		return (failure) -> warnings.of(failure).warn(
-				"A HeartbeatEvent listener failed, so it may have missed a change of the discovered service instances. Fix the listener named in the stack trace.",
-				failure);
+		return (failure) -> warnings.of(failure)
+			.warn("A HeartbeatEvent listener failed, so it may have missed a change of the discovered service instances. Fix the listener named in the stack trace.",
+					failure);
 	}
 
 	/**

@@ -195,10 +195,10 @@ public final class ServiceIndexUpdater extends BeforeOrAfterNodeLifecycle
 				listener.servicesChanged(change.services(), change.version());
 			}
 			catch (RuntimeException ex) {
-				this.listenerWarnings.of(ex).warn(
-						"Service discovery reported a change to the services {}, but a listener failed to process"
-								+ " it. That listener may keep using an outdated list of service instances.",
-						change.services(), ex);
+				this.listenerWarnings.of(ex)
+					.warn("Service discovery reported a change to the services {}, but a listener failed to process"
+							+ " it. That listener may keep using an outdated list of service instances.",
+							change.services(), ex);
 			}
 		}
 	}

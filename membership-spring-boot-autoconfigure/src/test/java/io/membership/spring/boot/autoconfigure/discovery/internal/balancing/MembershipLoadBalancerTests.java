@@ -26,7 +26,9 @@ class MembershipLoadBalancerTests {
 		ServiceInstanceListSupplier supplier = mock();
 		given(supplier.get(any())).willReturn(Flux.just(List.of()));
 		MembershipLoadBalancer balancer = new MembershipLoadBalancer("orders",
-				new StaticListableBeanFactory(Map.of("supplier", supplier)).getBeanProvider(ServiceInstanceListSupplier.class), mock(), mock(), null);
+				new StaticListableBeanFactory(Map.of("supplier", supplier))
+					.getBeanProvider(ServiceInstanceListSupplier.class),
+				mock(), mock(), null);
 		balancer.choose().repeat(1).blockLast();
 		assertThat(output).containsOnlyOnce("No servers available for service: orders");
 	}

@@ -97,7 +97,8 @@ class DiscoveryHeartbeatEventPublisherTests {
 
 	@Test
 	void repeatedFailureOfAListenerIsLoggedOnce(CapturedOutput output) {
-		Collections.nCopies(2, new IllegalStateException()).forEach(DiscoveryHeartbeatEventPublisher.listenerFailureLog());
+		Collections.nCopies(2, new IllegalStateException())
+			.forEach(DiscoveryHeartbeatEventPublisher.listenerFailureLog());
 		assertThat(output).containsOnlyOnce("A HeartbeatEvent listener failed");
 	}
 

@@ -204,9 +204,10 @@ class ServiceIndexUpdaterTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void repeatedFailureOfAListenerIsLoggedOnce(CapturedOutput output) {
-		start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, this.doubtful, false, 0, List.of((services, version) -> {
-		throw new IllegalStateException("no");
-		})));
+		start(new ServiceIndexUpdater(this.membership, TestServiceInstances::of, this.index, this.doubtful, false, 0,
+				List.of((services, version) -> {
+					throw new IllegalStateException("no");
+				})));
 		change("a:1", MemberStatus.ALIVE, ORDERS);
 		change("b:1", MemberStatus.ALIVE, ORDERS);
 		assertThat(output).containsOnlyOnce("but a listener failed");

@@ -322,8 +322,8 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 		JobProcess other = startIdleHolder();
 		other.registry.lock(LOCK).keepFor(Long.MAX_VALUE / 2);
 		this.process.source.beforeEach("WHERE NAME IN", () -> {
-		this.database.advance(15_000);
-		other.heartbeat();
+			this.database.advance(15_000);
+			other.heartbeat();
 		});
 		this.process.run(job);
 		this.process.heartbeat().heartbeat().run(job);

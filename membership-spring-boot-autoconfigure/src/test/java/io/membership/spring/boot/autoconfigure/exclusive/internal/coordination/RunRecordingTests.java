@@ -294,12 +294,13 @@ class RunRecordingTests extends AbstractJobProcessTests {
 		JobProcess other = start();
 		LocalLockState inner = process.registry.lock(LOCK);
 		other.registry.holdPerRun(LOCK);
-		other.run(other.unscheduledJob(LOCK), (running) -> runsOnAnotherThread(() -> process.heartbeat().runAndRelease("outer", (outer) -> {
-		for (int call = 0; call < 2; call++) {
-		process.coordinator.runner().run(inner, null, null, (lease) -> {
-		});
-		}
-		})));
+		other.run(other.unscheduledJob(LOCK),
+				(running) -> runsOnAnotherThread(() -> process.heartbeat().runAndRelease("outer", (outer) -> {
+					for (int call = 0; call < 2; call++) {
+						process.coordinator.runner().run(inner, null, null, (lease) -> {
+						});
+					}
+				})));
 		assertThat(output).containsOnlyOnce("called another @Exclusive method");
 	}
 
