@@ -25,7 +25,9 @@
  * reserved connection. A paused process therefore holds no row lock there. Threads take
  * turns on that connection, and the heartbeat passes all waiting calls. A whole heartbeat
  * is one turn, and so is a call's attempt to acquire a lock. Only the thread that has the
- * turn changes the snapshot of the tables, elects, or registers jobs.
+ * turn changes the snapshot of the tables, elects, or registers jobs. It also reads and
+ * releases the locks of other waiting calls. With a slow database, heartbeats are less
+ * frequent, and leave their read out while calls are waiting.
  * <p>
  * A thread takes the turn before the monitor of a {@code LocalLockState}, and that before
  * the monitor of an {@code ExclusiveJob}. It executes no statement while it holds either.
@@ -34,6 +36,8 @@
  * <ul>
  * <li>A fenced commit holds a shared lock on the lock's row in its epoch. An acquisition
  * or a release waits for it, and a later commit finds no row.</li>
+ * <li>The tables are created and resolved once, through a pooled connection. A later
+ * connection is used only after it has written to them.</li>
  * <li>Every write checks its own precondition, so one that arrives late has no
  * effect.</li>
  * <li>A run starts only from a job state that no other holder can change any more. That
@@ -45,8 +49,9 @@
  *
  * <h2>Races</h2>
  * <ul>
- * <li>Two processes acquire a lock: the update compares the epoch, so one of them fails.
- * The same comparison makes it safe to acquire from an outdated snapshot.</li>
+ * <li>Two processes acquire a lock: the update compares the epoch and the holder, so one
+ * of them fails. The same comparison makes it safe to acquire from an outdated
+ * snapshot.</li>
  * <li>The reply to an acquisition is lost: the next read adopts the row. The heartbeat
  * releases it if no call wants it.</li>
  * <li>The reply to a commit is lost: the outcome is queued until the row is unlocked, and

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
@@ -59,7 +60,7 @@ public final class LostWriteDetector {
 	private void examine(LocalLockState lock, LeaseSession.Read read) {
 		LockRow before = read.previous().locks().get(lock.name());
 		LockRow after = read.current().locks().get(lock.name());
-		boolean isEpochLost = before != null && isLost(before, after);
+		boolean isEpochLost = before != null && isLost(before, after) && !mayBeDeleted(lock, before);
 		List<RunRecord> lostRuns = lostRuns(lock, read);
 		if (before != null && isEpochLost) {
 			lock.setLostEpoch(before.epoch());
@@ -73,6 +74,15 @@ public final class LostWriteDetector {
 			lock.counter(LOST_WRITES).increment();
 			lock.endLease();
 		}
+	}
+
+	/**
+	 * The row of a computed name may be deleted whenever it is free, so only its holder
+	 * can tell that an acquisition was lost.
+	 */
+	private static boolean mayBeDeleted(LocalLockState lock, LockRow seen) {
+		HeldLease lease = lock.currentLease();
+		return lock.isTemporary() && (lease == null || !lease.row().equals(seen));
 	}
 
 	private static boolean isLost(LockRow seen, @Nullable LockRow stored) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
 
 /**
@@ -52,8 +53,11 @@ public final class StalledLockHolderDetector {
 	 * make the same call.
 	 * @param jobs the jobs that this instance could start
 	 * @param runVersion a value that changes whenever a run under the lock starts or ends
+	 * @param periodMillis the time between heartbeats. A slow database delays both the
+	 * holder's start and this instance's read of it.
 	 */
-	synchronized void update(Collection<ExclusiveJob> jobs, long runVersion) {
+	synchronized void update(Collection<ExclusiveJob> jobs, long runVersion, long periodMillis) {
+		long since = this.clock.millis() + 2 * (periodMillis - LeaseHeartbeat.PERIOD_MILLIS);
 		if (runVersion != this.lastRunVersion) {
 			this.lastRunVersion = runVersion;
 			this.skippedCalls = 0;
@@ -65,8 +69,7 @@ public final class StalledLockHolderDetector {
 				RunRecord last = job.history().last();
 				long sequence = (last != null) ? last.sequence() : 0;
 				Wait wait = earlier.get(job);
-				this.waits.put(job,
-						(wait != null && wait.sequence() == sequence) ? wait : new Wait(sequence, this.clock.millis()));
+				this.waits.put(job, (wait != null && wait.sequence() == sequence) ? wait : new Wait(sequence, since));
 			}
 		}
 	}
@@ -84,7 +87,7 @@ public final class StalledLockHolderDetector {
 	 * The wait of one job for its next run.
 	 *
 	 * @param sequence the sequence number of the job's latest run
-	 * @param since when the wait began
+	 * @param since from when the wait counts
 	 */
 	private record Wait(long sequence, long since) {
 	}

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import io.membership.concurrent.Threads;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
-import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.DatabaseFailures;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
@@ -110,7 +110,7 @@ final class LockScopedTaskRecovery {
 			logger.warn(
 					"Failed to query the database for unfinished Spring Batch jobs and event publications "
 							+ "(left by instances that crashed or stopped). Retrying in {} ms. Error: {}",
-					this.retryIntervalMillis, LeaseSession.describe(ex));
+					this.retryIntervalMillis, DatabaseFailures.describe(ex));
 		}
 	}
 

@@ -54,6 +54,11 @@ public final class ConnectionTurns {
 		}
 	}
 
+	/** Returns the number of calls that wait for the current thread's turn to end. */
+	public int waitingCalls() {
+		return this.queue.getQueueLength() + this.turn.getQueueLength();
+	}
+
 	private <T> T executeAndUnlock(Statements<T> statements) throws SQLException {
 		try {
 			this.progressAt = this.nanoTime.getAsLong();

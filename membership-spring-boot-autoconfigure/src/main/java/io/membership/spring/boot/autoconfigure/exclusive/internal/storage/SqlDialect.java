@@ -43,6 +43,16 @@ public enum SqlDialect {
 		this.lockClause = lockClause;
 	}
 
+	/**
+	 * Returns a query in a form that proxies send to the primary, as they do with each
+	 * locking read. It locks no row, because the clause does not apply to the tables of a
+	 * {@code WITH} query.
+	 * @param columns names for the columns of the query
+	 */
+	String onPrimary(String columns, String query) {
+		return (this == H2) ? query : "WITH t (" + columns + ") AS (" + query + ") SELECT * FROM t FOR UPDATE";
+	}
+
 	public static @Nullable SqlDialect of(DatabaseMetaData database) throws SQLException {
 		return switch (database.getDatabaseProductName()) {
 			case "PostgreSQL" -> POSTGRESQL;

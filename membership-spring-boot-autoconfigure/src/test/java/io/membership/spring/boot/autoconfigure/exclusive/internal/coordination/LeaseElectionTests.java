@@ -455,7 +455,8 @@ class LeaseElectionTests {
 		void renew() throws SQLException {
 			this.session.expectRenewal();
 			this.session.renew(this.hints
-				.profile(this.locks.stream().map(LocalLockState::name).collect(Collectors.toSet()), this.wants, null));
+				.profile(this.locks.stream().map(LocalLockState::name).collect(Collectors.toSet()), this.wants, null),
+					false);
 		}
 
 		void missRenewals(long millis) {

@@ -87,7 +87,7 @@ class LeaseExpiryTests {
 
 	@Test
 	void staleSessionBeginsNoRunUntilItIsRenewed() throws SQLException {
-		this.millis += SessionEndReason.STALE_MILLIS - 1;
+		this.millis += this.session.lease().toMillis() * 2 / 3 - 1;
 		assertThat(beginRun()).isNotNull();
 		this.lock.endRun();
 
@@ -205,7 +205,7 @@ class LeaseExpiryTests {
 	}
 
 	private void renew() throws SQLException {
-		this.session.renew(this.hints.profile(Set.of(this.lock.name()), Set.of(), null));
+		this.session.renew(this.hints.profile(Set.of(this.lock.name()), Set.of(), null), false);
 	}
 
 	private HeldLease beginRun() {

@@ -7,15 +7,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.CallerInvocation;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
-import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.support.JdbcUtils;
 
@@ -235,7 +234,7 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 	@Test
 	void callRenewsAStaleSessionBeforeItAcquiresTheLock() {
 		ExclusiveJob job = this.process.unscheduledJob(LOCK);
-		this.database.advance(SessionEndReason.STALE_MILLIS);
+		this.database.advance(10_000);
 		passTimeWithEachRead(1000);
 		assertThat(this.process.run(job)).isTrue();
 		assertThat(this.statements.get(0)).contains(RENEWAL);

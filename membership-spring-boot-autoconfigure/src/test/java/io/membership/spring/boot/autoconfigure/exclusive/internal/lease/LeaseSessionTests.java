@@ -54,7 +54,7 @@ class LeaseSessionTests {
 
 	@BeforeEach
 	void open() throws SQLException {
-		this.session.renew(PROFILE);
+		this.session.renew(PROFILE, false);
 	}
 
 	@AfterEach
@@ -114,14 +114,14 @@ class LeaseSessionTests {
 	@CsvSource({ "57014, 1", "08006, 2" })
 	void renewalReconnectsUnlessTheDatabaseWasOnlyBusy(String state, int connections) throws SQLException {
 		this.session.onHeartbeatFailed(new SQLException("failed", state));
-		this.session.renew(PROFILE);
+		this.session.renew(PROFILE, false);
 		assertThat(this.source.connections()).hasSize(connections);
 	}
 
 	@Test
 	void leaseCountsFromTheBeginOfItsRenewal() throws SQLException {
 		this.source.afterNext("SET RENEWED", () -> this.database.advance(700));
-		this.session.renew(PROFILE);
+		this.session.renew(PROFILE, false);
 		assertThat(this.session.age()).isEqualTo(700);
 	}
 
@@ -131,7 +131,7 @@ class LeaseSessionTests {
 		this.database
 			.execute("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'; UPDATE MEMBERSHIP_WORK SET SESSION_ID = 7");
 		this.session.read();
-		this.session.renew(PROFILE);
+		this.session.renew(PROFILE, false);
 		assertThat(output).contains("locks=[payouts]");
 	}
 

@@ -1,14 +1,11 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-import javax.sql.DataSource;
-
-import com.zaxxer.hikari.HikariDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.DedicatedConnection.NotSentException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -16,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.annotation.Isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,7 +49,7 @@ class DedicatedConnectionTests {
 			"42501, false", ", false" })
 	void connectionIsKeptOnlyIfTheDatabaseWasBusy(String state, boolean isKept) throws SQLException {
 		open("PostgreSQL");
-		this.connection.open(new SQLException("failed", state));
+		this.connection.open(new SQLException("failed", state), null);
 		assertThat(this.driver.connection(0).isClosed).isNotEqualTo(isKept);
 		assertThat(this.driver.connections()).hasSize(isKept ? 1 : 2);
 	}
@@ -63,43 +59,31 @@ class DedicatedConnectionTests {
 	void connectionIsKeptAfterATimeoutOnlyIfItIsValid(boolean isValid) throws SQLException {
 		open("PostgreSQL");
 		this.driver.connection(0).isValid = isValid;
-		this.connection.open(new SQLTimeoutException());
+		this.connection.open(new SQLTimeoutException(), null);
 		assertThat(this.driver.connections()).hasSize(isValid ? 1 : 2);
 	}
 
 	@Test
-	void reconnectDoesNotWaitForAnExhaustedPool() throws SQLException {
-		try (HikariDataSource pool = new HikariDataSource()) {
-			pool.setDataSource(new StubDriver("PostgreSQL"));
-			pool.setMaximumPoolSize(1);
-			pool.setConnectionTimeout(250);
-			DelegatingDataSource source = new DelegatingDataSource(pool);
-			this.connection = new DedicatedConnection(source, this.nanos::get);
-			this.connection.open(null);
-			loseConnectionDuringAnOutage(source);
-			try (Connection ofTheApplication = pool.getConnection()) {
-				this.connection.open(new SQLException("refused", "08001"));
-				assertThat(this.connection.<Boolean>call((open) -> open.isValid(1))).isTrue();
-				assertThat(ofTheApplication.isClosed()).isFalse();
-			}
-		}
+	void connectionIsKeptAfterAFailureThatNoStatementHasCaused() throws SQLException {
+		open("PostgreSQL");
+		this.connection.open(new IllegalStateException(), null);
+		assertThat(this.driver.connections()).hasSize(1);
 	}
 
-	private void loseConnectionDuringAnOutage(DelegatingDataSource source) {
-		DataSource pool = source.getTargetDataSource();
-		StubDriver unreachable = new StubDriver("PostgreSQL");
-		unreachable.onConnect(ScriptedDataSource::loseConnection);
-		source.setTargetDataSource(unreachable);
-		assertThatExceptionOfType(SQLException.class)
-			.isThrownBy(() -> this.connection.open(new SQLException("broken", "08006")));
-		source.setTargetDataSource(pool);
+	@ParameterizedTest
+	@CsvSource({ "READ_COMMITTED, 1", "SERIALIZABLE, 2" })
+	void updatesAreOneBatchUnlessTheyNeedTheirOwnIsolation(Isolation isolation, int statements) throws SQLException {
+		open("PostgreSQL", isolation);
+		this.connection.updateEach(UPDATE, List.of(new Object[] { 1 }, new Object[] { 2 }));
+		assertThat(this.driver.connection(0).statements()).hasSize(statements);
+		assertThat(this.driver.connection(0).calls()).contains("setObject=1", "setObject=2", "setQueryTimeout=3");
 	}
 
 	@Test
 	void connectionThatCannotBeSetUpIsClosedAndNotUsed() throws SQLException {
 		open("PostgreSQL");
 		this.driver.failIn("getMetaData");
-		assertThatExceptionOfType(SQLException.class).isThrownBy(() -> this.connection.open(new SQLException()));
+		assertThatExceptionOfType(SQLException.class).isThrownBy(() -> this.connection.open(new SQLException(), null));
 		assertThat(this.driver.connection(1).isClosed).isTrue();
 		assertThatExceptionOfType(NotSentException.class).isThrownBy(() -> this.connection.update(UPDATE));
 	}
@@ -181,7 +165,7 @@ class DedicatedConnectionTests {
 		this.driver = new StubDriver(product);
 		this.driver.setDefaultIsolation(isolation.value());
 		this.connection = new DedicatedConnection(this.driver, this.nanos::get);
-		this.connection.open(null);
+		this.connection.open(null, null);
 	}
 
 }

@@ -9,14 +9,10 @@ import com.zaxxer.hikari.pool.ProxyConnection;
 import com.zaxxer.hikari.util.Credentials;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.NullSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests {@link PoolBypass} with a HikariCP pool of one connection. */
@@ -36,25 +32,25 @@ class PoolBypassTests {
 	}
 
 	@Test
-	void poolWithAFreeConnectionIsUsed() throws SQLException {
+	void poolWithAFreeConnectionIsNotBypassed() throws SQLException {
 		this.pool.getConnection().close();
-		assertThat(isPooled(this.bypass.connect())).isTrue();
+		assertThat(this.bypass.connectIfExhausted()).isNull();
 	}
 
 	@Test
-	void poolThatHasNotStartedIsUsed() throws SQLException {
-		assertThat(isPooled(this.bypass.connect())).isTrue();
+	void poolThatHasNotStartedIsNotBypassed() throws SQLException {
+		assertThat(this.bypass.connectIfExhausted()).isNull();
 	}
 
 	@Test
-	void otherKindOfPoolIsUsed() throws SQLException {
-		assertThat(new PoolBypass(this.driver, null, null).connect().isValid(1)).isTrue();
+	void otherKindOfPoolIsNotBypassed() throws SQLException {
+		assertThat(new PoolBypass(this.driver, null, null).connectIfExhausted()).isNull();
 	}
 
 	@Test
 	void exhaustedPoolIsBypassed() throws SQLException {
 		exhaustPool();
-		assertThat(isPooled(this.bypass.connect())).isFalse();
+		assertThat(this.bypass.connectIfExhausted()).isNotNull().isNotInstanceOf(ProxyConnection.class);
 	}
 
 	@Test
@@ -69,7 +65,7 @@ class PoolBypassTests {
 		});
 		this.pool.setMaximumPoolSize(2);
 		WaitingThread application = new WaitingThread(() -> this.pool.getConnection().close());
-		assertThat(isPooled(this.bypass.connect())).isFalse();
+		assertThat(this.bypass.connectIfExhausted()).isNotNull();
 		taken.close();
 		application.join();
 	}
@@ -78,30 +74,29 @@ class PoolBypassTests {
 	void closedPoolIsNotBypassed() throws SQLException {
 		exhaustPool();
 		this.pool.close();
-		assertThatExceptionOfType(SQLException.class).isThrownBy(this.bypass::connect);
+		assertThat(this.bypass.connectIfExhausted()).isNull();
 	}
 
 	@Test
-	void connectionOutsideThePoolHasTheSettingsOfAPooledOne() throws SQLException {
-		this.pool.setUsername("app");
-		this.pool.setPassword("secret");
-		this.pool.setConnectionInitSql("SET ROLE jobs");
+	void suspendedPoolIsNotBypassed() throws SQLException {
+		this.pool.setAllowPoolSuspension(true);
 		exhaustPool();
-		this.bypass.connect();
-		StubDriver.StubConnection unpooled = this.driver.connection(1);
-		assertThat(unpooled.login).isEqualTo("app:secret");
-		assertThat(unpooled.statements()).containsExactly("SET ROLE jobs");
-		assertThat(unpooled.calls()).contains("setCatalog=billing", "setSchema=tenant");
+		this.pool.getHikariPoolMXBean().suspendPool();
+		assertThat(this.bypass.connectIfExhausted()).isNull();
 	}
 
-	/** Setting the schema would replace a search path with several schemas. */
-	@ParameterizedTest
-	@NullSource
-	@ValueSource(strings = "public")
-	void schemaIsSetOnlyIfItDiffers(String schema) throws SQLException {
+	@Test
+	void connectionIsSetUpLikeAPooledOneBeforeTheWrappersSchemaIsChosen() throws SQLException {
+		this.pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+		this.pool.setCatalog("shop");
+		this.pool.setSchema("orders");
+		this.pool.setConnectionInitSql("SET ROLE jobs");
 		exhaustPool();
-		new PoolBypass(this.pool, null, schema).connect();
-		assertThat(this.driver.connection(1).calls()).noneMatch((call) -> call.startsWith("set"));
+		this.bypass.connectIfExhausted();
+		StubDriver.StubConnection unpooled = this.driver.connection(1);
+		assertThat(unpooled.statements()).containsExactly("SET ROLE jobs");
+		assertThat(unpooled.calls()).containsSubsequence("setNetworkTimeout=5000", "setTransactionIsolation=8",
+				"setCatalog=shop", "setSchema=orders", "execute", "setCatalog=billing", "setSchema=tenant");
 	}
 
 	@Test
@@ -110,8 +105,27 @@ class PoolBypassTests {
 		this.pool.setCredentialsProvider(() -> Credentials.of("app", password.get()));
 		exhaustPool();
 		password.set("current");
-		this.bypass.connect();
+		this.bypass.connectIfExhausted();
 		assertThat(this.driver.connection(1).login).isEqualTo("app:current");
+	}
+
+	@Test
+	void credentialsOfASubclassAreThoseOfThePool() throws SQLException {
+		try (HikariDataSource withTokens = new HikariDataSource() {
+
+			@Override
+			public Credentials getCredentials() {
+				return Credentials.of("app", "token");
+			}
+
+		}) {
+			withTokens.setDataSource(this.driver);
+			withTokens.setMaximumPoolSize(1);
+			withTokens.getConnection();
+			new PoolBypass(withTokens, null, null).connectIfExhausted();
+			assertThat(this.driver.connections()).extracting((connection) -> connection.login)
+				.containsExactly("app:token", "app:token");
+		}
 	}
 
 	@Test
@@ -119,37 +133,12 @@ class PoolBypassTests {
 		this.pool.setConnectionInitSql("SET ROLE jobs");
 		exhaustPool();
 		this.driver.failIn("execute");
-		assertThatExceptionOfType(SQLException.class).isThrownBy(this.bypass::connect);
+		assertThatExceptionOfType(SQLException.class).isThrownBy(this.bypass::connectIfExhausted);
 		assertThat(this.driver.connection(1).isClosed).isTrue();
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "08001", "57P03" })
-	void unavailableServerFailsWithoutAWaitForThePool(String state) throws SQLException {
-		exhaustPool();
-		SQLException unavailable = new SQLException("unavailable", state);
-		this.driver.onConnect(() -> {
-			throw unavailable;
-		});
-		assertThatException().isThrownBy(this.bypass::connect).isSameAs(unavailable);
-	}
-
-	@Test
-	void poolIsUsedIfTheUserMayOpenNoFurtherConnection() throws SQLException {
-		Connection taken = this.pool.getConnection();
-		this.driver.onConnect(() -> {
-			taken.close();
-			throw new SQLException("too many connections", "53300");
-		});
-		assertThat(isPooled(this.bypass.connect())).isTrue();
 	}
 
 	private void exhaustPool() throws SQLException {
 		this.pool.getConnection();
-	}
-
-	private static boolean isPooled(Connection connection) {
-		return connection instanceof ProxyConnection;
 	}
 
 }

@@ -1,0 +1,130 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.WaitingThread;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests processes whose statements take seconds of virtual time. */
+@ExtendWith(OutputCaptureExtension.class)
+class SlowDatabaseTests extends AbstractJobProcessTests {
+
+	private static final String OTHER_CALL = "SELECT 'other call'";
+
+	@ParameterizedTest
+	@CsvSource({ "true, 1000", "true, 2000", "false, 1000", "false, 2000" })
+	void runBeginsJustBeforeTheNextRenewal(boolean keepsLock, long millis) {
+		JobProcess process = start(keepsLock);
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		slowDown(process, millis);
+		long begin = this.database.millis();
+		long period = process.heartbeatAndGetDelay();
+		this.database.advance(begin + period - this.database.millis());
+		process.heartbeatWaits.clear();
+		assertThat(process.run(job)).isTrue();
+		assertThat(process.heartbeatWaits).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "300, 1000", "1000, 3000", "2000, 5000" })
+	void heartbeatsLeaveTimeForCallsButRenewThreeTimesInALease(long millis, long period) {
+		JobProcess process = start();
+		slowDown(process, millis);
+		assertThat(process.heartbeatAndGetDelay()).isEqualTo(period);
+	}
+
+	@Test
+	void oneSlowRenewalDoesNotDelayTheNextHeartbeat() {
+		JobProcess process = start();
+		process.source.beforeNext(RENEWAL, () -> this.database.advance(2000));
+		assertThat(process.heartbeatAndGetDelay()).isEqualTo(1000);
+	}
+
+	@Test
+	void heartbeatLeavesItsReadToWaitingCallsForOneLease() throws Exception {
+		JobProcess process = start();
+		slowDown(process, 2000);
+		List<Boolean> reads = new ArrayList<>();
+		for (int i = 0; i < 5; i++) {
+			reads.add(readsDuringAWaitingCall(process));
+		}
+		assertThat(reads).containsExactly(false, false, false, false, true);
+	}
+
+	@Test
+	void heartbeatOfAShutdownAlwaysReads() throws Exception {
+		JobProcess process = start();
+		slowDown(process, 2000);
+		process.coordinator.beginShutdown();
+		assertThat(readsDuringAWaitingCall(process)).isTrue();
+	}
+
+	private boolean readsDuringAWaitingCall(JobProcess process) throws Exception {
+		List<WaitingThread> waiting = new CopyOnWriteArrayList<>();
+		process.source.beforeNext(RENEWAL,
+				() -> waiting.add(new WaitingThread(() -> process.coordinator.storage().update(OTHER_CALL))));
+		process.source.statements().clear();
+		process.heartbeat();
+		waiting.get(0).join();
+		return process.source.statements().stream().anyMatch((sql) -> sql.contains(READ));
+	}
+
+	@Test
+	void slowHolderGetsMoreTimeToStartAJob() {
+		JobProcess holder = start();
+		holder.hourlyJob(LOCK);
+		JobProcess other = start();
+		ExclusiveJob job = other.hourlyJob(LOCK);
+		slowDown(other, 1000);
+		assertThat(other.run(job)).isFalse();
+		holder.heartbeat();
+		other.heartbeat();
+		this.database.advance(5000);
+		assertThat(other.registry.lock(LOCK).isClaimed()).isFalse();
+		this.database.advance(4000);
+		assertThat(other.registry.lock(LOCK).isClaimed()).isTrue();
+	}
+
+	@Test
+	void callThatTheLeaseHoldsBackNamesTheDatabase(CapturedOutput output) {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		process.source.beforeEach(READ, () -> this.database.advance(11_000));
+		process.heartbeat();
+		assertThat(process.run(job)).isFalse();
+		assertThat(output).contains("because the database has confirmed no renewal of the lease for 11000 ms");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void missedRunsNameTheDatabaseOnlyIfItWasSlow(boolean isSlow, CapturedOutput output) {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		process.run(job);
+		this.database.advance(Duration.ofHours(3).toMillis());
+		slowDown(process, isSlow ? 1000 : 0);
+		process.run(job);
+		assertThat(output).contains("has missed scheduled runs");
+		assertThat(output.getAll().contains("The database has been slow")).isEqualTo(isSlow);
+	}
+
+	/** Makes each statement take some time, and lets the process notice that. */
+	private void slowDown(JobProcess process, long millis) {
+		process.source.beforeEach("", () -> this.database.advance(millis));
+		process.heartbeat().heartbeat();
+	}
+
+}
