@@ -63,7 +63,7 @@ public final class RenewalLatency {
 	}
 
 	/** Returns whether heartbeats in each second would leave no time for calls. */
-	boolean isSlow() {
+	public boolean isSlow() {
 		return periodMillis() > LeaseHeartbeat.PERIOD_MILLIS;
 	}
 

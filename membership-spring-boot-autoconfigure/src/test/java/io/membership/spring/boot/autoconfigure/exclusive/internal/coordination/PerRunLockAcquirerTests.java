@@ -198,7 +198,8 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 			other.heartbeat();
 		});
 		assertThat(this.process.run(job)).isFalse();
-		assertThat(this.database.millis() - start).isEqualTo(patienceMillis / 2 + patienceMillis);
+		long uncounted = isScheduled ? 0 : patienceMillis / 2;
+		assertThat(this.database.millis() - start).isEqualTo(uncounted + patienceMillis);
 	}
 
 	private JobProcess startIdleHolder() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.WaitingThread;
@@ -51,6 +52,44 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 		JobProcess process = start();
 		process.source.beforeNext(RENEWAL, () -> this.database.advance(2000));
 		assertThat(process.heartbeatAndGetDelay()).isEqualTo(1000);
+	}
+
+	@Test
+	void periodCountsFromTheRenewalAndNotFromTheWaitForItsTurn() throws Exception {
+		JobProcess process = start();
+		slowDown(process, 2000);
+		AtomicLong delay = new AtomicLong();
+		process.turns().take(() -> {
+			WaitingThread heartbeat = new WaitingThread(() -> delay.set(process.heartbeatAndGetDelay()));
+			process.coordinator.storage().update(OTHER_CALL);
+			return heartbeat;
+		}).join();
+		assertThat(delay).hasValue(2000 + 5000);
+	}
+
+	@Test
+	void skippedCallStartsNoHeartbeat() {
+		start().hourlyJob(LOCK);
+		JobProcess other = start();
+		ExclusiveJob job = other.hourlyJob(LOCK);
+		slowDown(other, 1000);
+		other.heartbeatWaits.clear();
+		assertThat(other.run(job)).isFalse();
+		assertThat(other.heartbeatWaits).isEmpty();
+	}
+
+	@Test
+	void scheduledCallThatHasLostTheRaceDoesNotPoll() {
+		JobProcess winner = startPerRun();
+		JobProcess loser = startPerRun();
+		ExclusiveJob job = loser.hourlyJob(LOCK);
+		slowDown(loser, 2000);
+		winner.heartbeat();
+		this.database
+			.execute("INSERT INTO MEMBERSHIP_WORK VALUES ('%s', 1, %s, 0, 'new')".formatted(LOCK, winner.sessionId()));
+		loser.source.statements().clear();
+		assertThat(loser.run(job)).isFalse();
+		assertThat(loser.source.statements()).hasSize(2);
 	}
 
 	@Test
