@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.pool.ProxyConnection;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
@@ -454,7 +455,8 @@ class MembershipExclusiveAutoConfigurationTests {
 				.forResource(SchemaScript.path(MembershipExclusiveAutoConfiguration.class, "mysql")))
 			.matches(RuntimeHintsPredicates.reflection()
 				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"))
-			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "cancelQuery"));
+			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "cancelQuery"))
+			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(ProxyConnection.class, "getPoolEntry"));
 	}
 
 	private static void assertStartupFails(ApplicationContextRunner runner, String reason) {

@@ -5,10 +5,12 @@ import java.sql.SQLException;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
+import javax.sql.DataSource;
+
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.PoolEviction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.util.ClassUtils;
 
@@ -31,7 +33,7 @@ public final class RunTransactions {
 
 	private final FencingCheck fence;
 
-	private final IdentityHashMap<TransactionExecution, Connection> open = new IdentityHashMap<>();
+	private final IdentityHashMap<TransactionExecution, Borrowed> open = new IdentityHashMap<>();
 
 	private volatile boolean isTracked;
 
@@ -47,8 +49,8 @@ public final class RunTransactions {
 		return this.isTracked;
 	}
 
-	synchronized void add(TransactionExecution transaction, Connection connection) {
-		this.open.put(transaction, connection);
+	synchronized void add(TransactionExecution transaction, DataSource pool, Connection connection) {
+		this.open.put(transaction, new Borrowed(pool, connection));
 	}
 
 	synchronized void remove(TransactionExecution transaction) {
@@ -57,9 +59,9 @@ public final class RunTransactions {
 
 	/** Cancels the statements in progress, and closes their connections. */
 	public synchronized void abortAll() {
-		for (Connection connection : this.open.values()) {
+		for (Borrowed borrowed : this.open.values()) {
 			try {
-				abort(connection);
+				abort(borrowed.pool(), borrowed.connection());
 			}
 			catch (SQLException | ReflectiveOperationException | RuntimeException ex) {
 				logger.debug("Could not end a transaction of a run that has exceeded its time limit", ex);
@@ -68,18 +70,15 @@ public final class RunTransactions {
 		this.open.clear();
 	}
 
-	private void abort(Connection connection) throws SQLException, ReflectiveOperationException {
-		// Only this text shows that Spring's proxy has no connection. Any other call
-		// would
-		// make it take one from the pool.
-		if (connection instanceof ConnectionProxy && connection.toString().startsWith("Lazy Connection proxy")) {
+	private void abort(DataSource pool, Connection connection) throws SQLException, ReflectiveOperationException {
+		if (PoolEviction.isUnconnected(connection)) {
 			return;
 		}
 		try {
 			cancelStatement(connection);
 		}
 		finally {
-			connection.abort(Runnable::run);
+			PoolEviction.abort(pool, connection);
 		}
 	}
 
@@ -96,6 +95,9 @@ public final class RunTransactions {
 				this.fence.killConnection(id);
 			}
 		}
+	}
+
+	private record Borrowed(DataSource pool, Connection connection) {
 	}
 
 }

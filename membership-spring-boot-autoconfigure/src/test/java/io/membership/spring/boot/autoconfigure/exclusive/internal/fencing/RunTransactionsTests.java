@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.fencing;
 
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -26,9 +27,12 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 
 /** Tests what happens to the transactions of a run when its time limit passes. */
 class RunTransactionsTests {
@@ -59,6 +63,31 @@ class RunTransactionsTests {
 	void statementIsCanceledBeforeItsConnectionIsAborted() {
 		this.transactions.executeWithoutResult((status) -> abortAll());
 		assertThat(calls(0)).containsSubsequence("cancelQuery", "abort");
+	}
+
+	@Test
+	void driversConnectionIsAbortedInsteadOfThePoolsHandle() throws SQLException {
+		Connection handle = mock(Connection.class, delegatesTo(this.driver.getConnection()));
+		DatabaseMetaData metadata = mock(DatabaseMetaData.class);
+		given(metadata.getConnection()).willReturn(handle);
+		given(handle.getMetaData()).willReturn(metadata);
+		this.run.transactions().add(new SimpleTransactionStatus(), this.driver, handle);
+		abortAll();
+		assertThat(calls(0)).contains("abort");
+		then(handle).should(never()).abort(any());
+	}
+
+	@Test
+	void handleOfABrokenConnectionIsNotAborted() {
+		this.driver.failIn("unwrap");
+		this.transactions.executeWithoutResult((status) -> abortAll());
+		assertThat(calls(0)).contains("unwrap").doesNotContain("abort");
+	}
+
+	@Test
+	void unknownPoolSeesACallOnTheAbortedConnection() {
+		this.transactions.executeWithoutResult((status) -> abortAll());
+		assertThat(calls(0)).containsSubsequence("abort", "createStatement");
 	}
 
 	@Test
@@ -148,7 +177,7 @@ class RunTransactionsTests {
 		if (isUsed) {
 			connection.createStatement().close();
 		}
-		this.run.transactions().add(new SimpleTransactionStatus(), connection);
+		this.run.transactions().add(new SimpleTransactionStatus(), lazy, connection);
 		abortAll();
 		assertThat(this.driver.connections()).hasSize(isUsed ? 1 : 0)
 			.allMatch((pooled) -> pooled.calls().contains("abort"));

@@ -151,7 +151,7 @@ public final class StubDriver extends AbstractDataSource {
 				case "getDatabaseProductName", "getDatabaseProductVersion" -> StubDriver.this.product;
 				case "getURL" -> "jdbc:" + StubDriver.this.product;
 				case "isWrapperFor" -> lastArgument == PGConnection.class;
-				case "unwrap" -> stub(PGConnection.class);
+				case "unwrap" -> (lastArgument == Connection.class) ? this.proxy : stub(PGConnection.class);
 				default -> defaultValue(method.getReturnType());
 			};
 		}
