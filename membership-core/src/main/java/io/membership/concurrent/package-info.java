@@ -1,5 +1,5 @@
 /**
- * Creates the library's threads and waits for them. Not API.
+ * Creates and awaits the library's threads, and recovers them from errors. Not API.
  */
 @NullMarked
 package io.membership.concurrent;

@@ -144,14 +144,17 @@ final class ConnectionAcceptor implements IncomingConnection.Listener {
 
 	private void scheduleTick() {
 		if (!this.isTickScheduled && !(this.handshakes.isEmpty() && this.senders.isEmpty())) {
-			this.context.thread().schedule(MessageTransport.TICK, this::tick);
+			this.context.thread().scheduleTick(this::scheduleNextTick, this::tick);
 			this.isTickScheduled = true;
 		}
 	}
 
-	private void tick() {
+	private void scheduleNextTick() {
 		this.isTickScheduled = false;
 		scheduleTick();
+	}
+
+	private void tick() {
 		List.copyOf(this.handshakes).forEach(IncomingConnection::tick);
 		List.copyOf(this.senders.values()).forEach(this::tick);
 	}

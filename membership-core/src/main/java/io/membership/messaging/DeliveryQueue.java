@@ -1,8 +1,10 @@
 package io.membership.messaging;
 
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 
 import io.membership.MemberUri;
@@ -12,15 +14,19 @@ import org.jspecify.annotations.Nullable;
  * Orders the deliveries of one topic. They run in the order of their arrival, except that
  * a delivery with a closed {@link Gate} is held, together with the later ones of the same
  * sender. Guarded by the {@link TopicInbox}.
+ * <p>
+ * A full heap must not lose a delivery. The queues are therefore linked lists, which stay
+ * intact if they cannot grow, and a delivery is removed only after each allocation for it.
  */
+@SuppressWarnings("JdkObsolete")
 final class DeliveryQueue {
 
 	private final Runnable onGateOpened;
 
-	private final Queue<Delivery> arrived = new ArrayDeque<>();
+	private final Queue<Delivery> arrived = new LinkedList<>();
 
-	/** The held deliveries of each sender. Barriers have no sender. */
-	private final Map<@Nullable MemberUri, Queue<Delivery>> held = new LinkedHashMap<>();
+	/** The held deliveries of each sender, in access order. Barriers have no sender. */
+	private final Map<@Nullable MemberUri, Queue<Delivery>> held = new LinkedHashMap<>(4, 0.75f, true);
 
 	private long lastNumber;
 
@@ -43,34 +49,50 @@ final class DeliveryQueue {
 				action);
 	}
 
-	boolean hasHeld() {
-		return !this.held.isEmpty();
+	int size() {
+		int size = this.arrived.size();
+		if (!this.held.isEmpty()) {
+			size += this.held.values().stream().mapToInt(Queue::size).sum();
+		}
+		return size;
 	}
 
 	/** Removes the next delivery, or returns {@code null} if none is ready. */
 	@Nullable Runnable poll() {
-		for (Queue<Delivery> queue : this.held.values()) {
-			if (queue.element().gate().isOpen(this.onGateOpened)) {
-				return takeTurn(queue).action();
+		if (!this.held.isEmpty()) {
+			for (Queue<Delivery> queue : this.held.values()) {
+				if (queue.element().gate().isOpen(this.onGateOpened)) {
+					return takeTurn(queue.element().sender()).action();
+				}
 			}
 		}
-		for (Delivery next = this.arrived.poll(); next != null; next = this.arrived.poll()) {
+		for (Delivery next = this.arrived.peek(); next != null; next = this.arrived.peek()) {
 			if (!this.held.containsKey(next.sender()) && next.gate().isOpen(this.onGateOpened)) {
-				return next.action();
+				return this.arrived.remove().action();
 			}
-			this.held.computeIfAbsent(next.sender(), (sender) -> new ArrayDeque<>()).add(next);
+			hold(next);
+			this.arrived.remove();
 		}
 		return null;
 	}
 
-	/** Removes a sender's first delivery, and moves the sender behind the others. */
-	private Delivery takeTurn(Queue<Delivery> queue) {
-		Delivery first = queue.remove();
-		this.held.remove(first.sender());
-		if (!queue.isEmpty()) {
-			this.held.put(first.sender(), queue);
+	private void hold(Delivery delivery) {
+		Queue<Delivery> queue = this.held.get(delivery.sender());
+		if (queue != null) {
+			queue.add(delivery);
 		}
-		return first;
+		else {
+			this.held.put(delivery.sender(), new LinkedList<>(List.of(delivery)));
+		}
+	}
+
+	/** Removes a sender's first delivery, and moves the sender behind the others. */
+	private Delivery takeTurn(@Nullable MemberUri sender) {
+		Queue<Delivery> queue = Objects.requireNonNull(this.held.get(sender));
+		if (queue.size() == 1) {
+			this.held.remove(sender);
+		}
+		return queue.remove();
 	}
 
 	/** Decides whether a delivery may run now. */

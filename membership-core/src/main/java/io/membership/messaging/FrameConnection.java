@@ -65,6 +65,9 @@ final class FrameConnection {
 
 	private boolean isClosed;
 
+	/** The cause of a close that an error has interrupted. The next tick repeats it. */
+	private @Nullable Throwable unfinishedClose;
+
 	FrameConnection(MessageThread thread, Handshake handshake, Supplier<ConnectionKeys> keys, ClockJumpDetector clock,
 			Endpoint endpoint) {
 		this.thread = thread;
@@ -94,10 +97,15 @@ final class FrameConnection {
 	 */
 	void wake() {
 		if (!this.isFlushScheduled.get() && this.isFlushScheduled.compareAndSet(false, true)) {
-			this.thread.execute(() -> this.thread.schedule(Duration.ZERO, () -> {
-				this.isFlushScheduled.set(false);
-				flush();
-			}));
+			try {
+				this.thread.execute(() -> this.thread.schedule(Duration.ZERO, () -> {
+					this.isFlushScheduled.set(false);
+					flush();
+				}));
+			}
+			catch (OutOfMemoryError ex) {
+				// The frames stay queued, and the next tick writes them
+			}
 		}
 	}
 
@@ -111,6 +119,11 @@ final class FrameConnection {
 
 	/** Checks the timeouts. Must be called once per second. */
 	void tick() {
+		if (this.unfinishedClose != null) {
+			close(this.unfinishedClose);
+		}
+		// An error may have prevented a scheduled flush
+		this.isFlushScheduled.set(false);
 		this.ticksSinceWrite++;
 		int limit = this.isAuthenticated ? SILENCE_SECONDS : HANDSHAKE_SECONDS;
 		if (++this.ticksSinceRead > limit) {
@@ -121,12 +134,20 @@ final class FrameConnection {
 
 	/** Closes the connection, and notifies the endpoint the first time. */
 	void close(Throwable cause) {
-		if (!this.isClosed) {
-			this.isClosed = true;
+		if (this.isClosed && this.unfinishedClose == null) {
+			return;
+		}
+		this.isClosed = true;
+		this.unfinishedClose = null;
+		try {
 			if (this.stream != null) {
 				this.stream.close();
 			}
 			this.endpoint.onClosed(cause);
+		}
+		catch (RuntimeException | Error ex) {
+			this.unfinishedClose = cause;
+			throw ex;
 		}
 	}
 
@@ -295,6 +316,7 @@ final class FrameConnection {
 		/** Returns the next frame to send, or {@code null} if there is none. */
 		@Nullable Frame nextFrame(int maxChunkBytes);
 
+		/** Handles the end of the connection. It is called again if it throws. */
 		void onClosed(Throwable cause);
 
 	}

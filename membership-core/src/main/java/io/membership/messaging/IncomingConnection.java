@@ -146,7 +146,6 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 		TopicInbox inbox = this.topics.withListener(topic);
 		if (inbox != null && inbox.tryReserve(length)) {
 			return PartialContent.kept(length, (content) -> {
-				sender.advance(topic);
 				// The node may have stopped accepting between two chunks
 				if (this.topics.isAccepting()) {
 					inbox.addMessage(sender.sender(), content, onDone);
@@ -155,6 +154,8 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 					inbox.release(length);
 					onDone.run();
 				}
+				// A message that could not be queued must leave a gap
+				sender.advance(topic);
 			}, () -> inbox.release(length));
 		}
 		return PartialContent.skipped(length, () -> {

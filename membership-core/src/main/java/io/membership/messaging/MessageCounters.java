@@ -12,6 +12,7 @@ import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.MessageGap;
 import io.membership.MessageStatistics;
+import io.membership.concurrent.ErrorReporter;
 import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,8 @@ final class MessageCounters {
 	private final AtomicLong lost = new AtomicLong();
 
 	private final AtomicLong handlerFailures = new AtomicLong();
+
+	private final ErrorReporter deliveryErrors = new ErrorReporter(this.handlerFailures::incrementAndGet);
 
 	private final AtomicLong rejectedConnections = new AtomicLong();
 
@@ -118,6 +121,11 @@ final class MessageCounters {
 	void handlerFailed(String topic, Throwable error) {
 		this.handlerFailures.incrementAndGet();
 		warn("A listener or responder failed: topic={}", topic, error);
+	}
+
+	/** Returns the reporter for errors around the calls of listeners and responders. */
+	ErrorReporter deliveryErrors() {
+		return this.deliveryErrors;
 	}
 
 	void threadNotStarted(Throwable cause) {

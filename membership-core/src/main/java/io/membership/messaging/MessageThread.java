@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -91,6 +92,23 @@ final class MessageThread {
 	/** Runs a task after a delay. Must be called on this thread. */
 	Cancellable schedule(Duration delay, Runnable task) {
 		return loop().schedule(delay, task);
+	}
+
+	/**
+	 * Schedules one run of a periodic task. Must be called on this thread. The loop
+	 * repeats a timer that has run out of memory. That must not schedule a second
+	 * successor, or timeouts that count ticks would expire early from then on.
+	 * @param scheduleNext runs first, so that a failing tick is not the last one
+	 */
+	void scheduleTick(Runnable scheduleNext, Runnable tick) {
+		AtomicBoolean hasSuccessor = new AtomicBoolean();
+		schedule(MessageTransport.TICK, () -> {
+			if (!hasSuccessor.get()) {
+				scheduleNext.run();
+				hasSuccessor.set(true);
+				tick.run();
+			}
+		});
 	}
 
 	ProtocolThread loop() {

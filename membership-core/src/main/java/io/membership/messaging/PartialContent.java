@@ -15,7 +15,7 @@ final class PartialContent {
 
 	private final Consumer<byte[]> onComplete;
 
-	private final Runnable onAbort;
+	private @Nullable Runnable onAbort;
 
 	private int received;
 
@@ -63,8 +63,13 @@ final class PartialContent {
 		this.onComplete.accept((this.content != null) ? this.content : new byte[0]);
 	}
 
+	/** Does nothing if it is called again. */
 	void abort() {
-		this.onAbort.run();
+		Runnable release = this.onAbort;
+		this.onAbort = null;
+		if (release != null) {
+			release.run();
+		}
 	}
 
 }

@@ -2,6 +2,7 @@ package io.membership.messaging;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.ToIntFunction;
@@ -29,7 +30,9 @@ final class TopicOutbox {
 
 	private final ByteBudget budget;
 
-	private final Queue<Entry> queue = new ArrayDeque<>();
+	/** Unlike an {@code ArrayDeque}, this queue stays intact if it cannot grow. */
+	@SuppressWarnings("JdkObsolete")
+	private final Queue<Entry> queue = new LinkedList<>();
 
 	private long queuedBytes;
 
@@ -68,8 +71,14 @@ final class TopicOutbox {
 		if (!this.budget.tryReserve(this.queuedBytes, content)) {
 			return false;
 		}
+		try {
+			this.queue.add(new Entry(content, this.nextSequence, isPublished, request));
+		}
+		catch (OutOfMemoryError ex) {
+			this.budget.release(content);
+			throw ex;
+		}
 		this.queuedBytes += ByteBudget.costOf(content.bytes().length);
-		this.queue.add(new Entry(content, this.nextSequence, isPublished, request));
 		this.nextSequence += (request == null) ? 1 : 0;
 		return true;
 	}

@@ -2,10 +2,11 @@ package io.membership.messaging;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
+import java.util.LinkedList;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.membership.concurrent.Threads;
@@ -15,13 +16,16 @@ import org.jspecify.annotations.Nullable;
  * Runs application code in parallel, on single-threaded executors that the platform
  * provides. The most recently used worker gets the next task, so the threads of the other
  * workers end when they are not needed. Tasks wait while all workers are busy, and while
- * no thread can be started. Thread-safe.
+ * no thread can be started. A task that throws is run again, so it must resume where it
+ * has failed. Thread-safe.
  */
 final class WorkerPool implements Executor {
 
 	private static final int MAX_GROWTH_FACTOR = 8;
 
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
+	private static final String CONTEXT = "the delivery of messages";
 
 	private final int normalWorkers;
 
@@ -31,9 +35,15 @@ final class WorkerPool implements Executor {
 
 	private final MessageCounters counters;
 
-	private final Deque<ExecutorService> idle = new ArrayDeque<>(0);
+	/** Unlike an {@code ArrayDeque}, this queue stays intact if it cannot grow. */
+	@SuppressWarnings("JdkObsolete")
+	private final Queue<Runnable> tasks = new LinkedList<>();
 
-	private final Deque<Runnable> waiting = new ArrayDeque<>(0);
+	/** The number of queued tasks for which a worker is starting. */
+	private int claimed;
+
+	/** The top of the stack of idle workers, which grows without allocating memory. */
+	private @Nullable Worker idle;
 
 	private int busy;
 
@@ -57,12 +67,19 @@ final class WorkerPool implements Executor {
 		this.counters = counters;
 	}
 
+	/** Throws only if the task was not queued. */
 	@Override
 	public void execute(Runnable task) {
 		synchronized (this) {
-			this.waiting.add(task);
+			this.tasks.add(task);
 		}
-		startWorkers(this.normalWorkers);
+		try {
+			startWorkers(this.normalWorkers);
+		}
+		catch (Throwable ex) {
+			// The next task or retry() tries again
+			this.counters.deliveryErrors().report(CONTEXT, ex);
+		}
 	}
 
 	/** Starts workers for tasks that wait because no thread could be started. */
@@ -74,48 +91,50 @@ final class WorkerPool implements Executor {
 	 * Starts workers until no task waits, the limit is reached, or one fails to start.
 	 */
 	private void startWorkers(int limit) {
-		Runnable task = claimTask(limit);
-		while (task != null && startWorker(task)) {
-			task = claimTask(limit);
+		boolean hasStarted = true;
+		while (hasStarted && claimTask(limit)) {
+			hasStarted = startWorker();
 		}
 		scheduleCheck();
 	}
 
-	private synchronized @Nullable Runnable claimTask(int limit) {
-		if (this.busy >= limit || this.waiting.isEmpty()) {
-			return null;
+	private synchronized boolean claimTask(int limit) {
+		if (this.busy >= limit || !hasWaitingTasks()) {
+			return false;
 		}
 		this.busy++;
-		return this.waiting.remove();
+		this.claimed++;
+		return true;
 	}
 
-	/** Returns the task to the queue if the worker's thread cannot start. */
-	private boolean startWorker(Runnable task) {
-		ExecutorService worker;
-		synchronized (this) {
-			worker = this.idle.pollFirst();
-		}
+	/** Gives up the claim if the worker's thread cannot start. */
+	private boolean startWorker() {
+		Worker worker = pollIdle();
 		try {
-			worker = (worker != null) ? worker : this.factory.get();
-			runOn(worker, task);
+			worker = (worker != null) ? worker : new Worker(this.factory.get());
+			worker.executor.execute(worker);
 			return true;
 		}
 		catch (RuntimeException | Error ex) {
-			if (worker != null) {
-				// The executor may have queued the task, which must not run twice
-				worker.shutdownNow();
-			}
 			synchronized (this) {
 				this.busy--;
-				this.waiting.addFirst(task);
+				this.claimed--;
+			}
+			if (worker != null) {
+				// The executor may have queued the worker, which has no claim any more
+				worker.executor.shutdownNow();
 			}
 			this.counters.threadNotStarted(ex);
 			return false;
 		}
 	}
 
-	private void runOn(ExecutorService worker, Runnable task) {
-		worker.execute(() -> run(task, worker));
+	private synchronized @Nullable Worker pollIdle() {
+		Worker first = this.idle;
+		if (first != null) {
+			this.idle = first.nextIdle;
+		}
+		return first;
 	}
 
 	/**
@@ -124,7 +143,7 @@ final class WorkerPool implements Executor {
 	 */
 	private synchronized void scheduleCheck() {
 		boolean mayStartWorker = this.busy < this.normalWorkers || this.normalWorkers < this.maxWorkers;
-		if (this.isCheckScheduled || this.waiting.isEmpty() || !mayStartWorker) {
+		if (this.isCheckScheduled || !hasWaitingTasks() || !mayStartWorker) {
 			return;
 		}
 		long finished = this.finishedTasks;
@@ -144,7 +163,7 @@ final class WorkerPool implements Executor {
 		boolean isExhausted;
 		synchronized (this) {
 			this.isCheckScheduled = false;
-			boolean isStalled = this.finishedTasks == previouslyFinished && !this.waiting.isEmpty();
+			boolean isStalled = this.finishedTasks == previouslyFinished && hasWaitingTasks();
 			if (isStalled) {
 				limit = Math.min(this.busy + this.normalWorkers, this.maxWorkers);
 			}
@@ -157,37 +176,27 @@ final class WorkerPool implements Executor {
 	}
 
 	synchronized boolean hasWaitingTasks() {
-		return !this.waiting.isEmpty();
+		return this.tasks.size() > this.claimed;
 	}
 
-	private void run(Runnable task, ExecutorService worker) {
-		try {
-			task.run();
-		}
-		finally {
-			continueOrRest(worker);
-		}
+	private synchronized Runnable takeClaimed() {
+		this.claimed--;
+		return this.tasks.remove();
 	}
 
-	private void continueOrRest(ExecutorService worker) {
-		Runnable next;
-		synchronized (this) {
-			this.finishedTasks++;
-			next = this.waiting.poll();
-			if (next == null) {
-				this.busy--;
-				if (this.keepsIdleWorkers) {
-					this.idle.addFirst(worker);
-					return;
-				}
-			}
+	/** Returns a worker's next task. Allocates no memory, so it cannot fail halfway. */
+	private synchronized @Nullable Runnable continueOrRest(Worker worker) {
+		this.finishedTasks++;
+		if (hasWaitingTasks()) {
+			return this.tasks.remove();
 		}
-		if (next != null) {
-			runOn(worker, next);
+		this.busy--;
+		worker.isKept = this.keepsIdleWorkers;
+		if (worker.isKept) {
+			worker.nextIdle = this.idle;
+			this.idle = worker;
 		}
-		else {
-			worker.shutdown();
-		}
+		return null;
 	}
 
 	/**
@@ -195,13 +204,56 @@ final class WorkerPool implements Executor {
 	 * so that futures complete even after the node has stopped.
 	 */
 	void keepIdleWorkers(boolean keeps) {
-		List<ExecutorService> unused;
+		Worker unused;
 		synchronized (this) {
 			this.keepsIdleWorkers = keeps;
-			unused = List.copyOf(this.idle);
-			this.idle.clear();
+			unused = this.idle;
+			this.idle = null;
 		}
-		unused.forEach(ExecutorService::shutdown);
+		for (; unused != null; unused = unused.nextIdle) {
+			unused.executor.shutdown();
+		}
+	}
+
+	/** Runs a claimed task, and then the tasks that wait. */
+	private final class Worker implements Runnable {
+
+		private final ExecutorService executor;
+
+		private final BooleanSupplier step = this::runTask;
+
+		private @Nullable Runnable task;
+
+		private @Nullable Worker nextIdle;
+
+		private boolean isKept;
+
+		Worker(ExecutorService executor) {
+			this.executor = executor;
+		}
+
+		@Override
+		public void run() {
+			this.task = takeClaimed();
+			WorkerPool.this.counters.deliveryErrors().runLoop(CONTEXT, this.step);
+			if (!this.isKept) {
+				this.executor.shutdown();
+			}
+		}
+
+		private boolean runTask() {
+			if (this.task != null) {
+				this.task.run();
+			}
+			this.task = continueOrRest(this);
+			if (this.task == null) {
+				return false;
+			}
+			// Clear an interrupt that the previous task may have left
+			Thread.interrupted();
+			return true;
+		}
+
 	}
 
 }

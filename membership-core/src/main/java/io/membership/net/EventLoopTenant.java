@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import io.membership.concurrent.BlockingCall;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 

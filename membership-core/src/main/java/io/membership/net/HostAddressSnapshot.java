@@ -1,16 +1,16 @@
 package io.membership.net;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.membership.MemberUri;
+import io.membership.concurrent.ResilientExecutor;
 import io.membership.concurrent.Threads;
 
 /**
@@ -71,8 +71,8 @@ public record HostAddressSnapshot(List<LocalAddress> addresses, Set<InetAddress>
 		 * Runs the refreshes of all nodes in this process on a single thread. The thread
 		 * ends as soon as it is idle.
 		 */
-		private static final Executor EXECUTOR = new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), Threads.factory("membership-addresses"));
+		private static final Executor EXECUTOR = new ResilientExecutor(Threads.factory("membership-addresses"), 1,
+				Duration.ZERO);
 
 		private final Platform platform;
 

@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.membership.concurrent.BlockingCall;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 

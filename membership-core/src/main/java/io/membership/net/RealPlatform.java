@@ -9,22 +9,17 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
+import io.membership.concurrent.ResilientExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The production {@link Platform}, which uses the JVM's clocks, threads and sockets.
  */
 class RealPlatform implements MessagePlatform {
-
-	/** How long the event thread stays idle before it ends. */
-	private static final int IDLE_SECONDS = 5;
 
 	private final AddressBook.Lookup names;
 
@@ -81,10 +76,7 @@ class RealPlatform implements MessagePlatform {
 
 	@Override
 	public ExecutorService createEventThread(ThreadFactory factory) {
-		ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), factory);
-		thread.allowCoreThreadTimeOut(true);
-		return thread;
+		return new ResilientExecutor(factory);
 	}
 
 	@Override

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import io.membership.DropReason;
 import io.membership.MemberStatus;
 import io.membership.MembershipObserver;
-import io.membership.node.state.ErrorReporter;
+import io.membership.concurrent.ErrorReporter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,7 +13,7 @@ import io.membership.MemberStatus;
 import io.membership.MembershipObserver;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.MembershipObserver.ProbeOutcome;
-import io.membership.node.state.ErrorReporter;
+import io.membership.concurrent.ErrorReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

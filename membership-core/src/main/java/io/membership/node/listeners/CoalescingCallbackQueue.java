@@ -9,9 +9,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 import io.membership.MembershipObserver;
+import io.membership.concurrent.ErrorReporter;
 import io.membership.node.listeners.ListenerThread.Backlog;
 import io.membership.node.listeners.ListenerThread.Delivery;
-import io.membership.node.state.ErrorReporter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -21,10 +21,10 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
 import io.membership.Subscription;
+import io.membership.concurrent.ErrorReporter;
 import io.membership.node.listeners.ListenerThread.Backlog;
 import io.membership.node.listeners.ListenerThread.Delivery;
 import io.membership.node.listeners.ListenerThread.Termination;
-import io.membership.node.state.ErrorReporter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.membership.concurrent.ErrorReporter;
 import io.membership.concurrent.Threads;
 import io.membership.concurrent.Uninterruptibles;
-import io.membership.node.state.ErrorReporter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

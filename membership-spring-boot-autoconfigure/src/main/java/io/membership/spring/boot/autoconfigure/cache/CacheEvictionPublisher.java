@@ -171,8 +171,8 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	private void checkSoon() {
-		if (!this.isCheckScheduled.get() && this.isCheckScheduled.compareAndSet(false, true)) {
-			this.timer.schedule(CHECK_INTERVAL, this::check);
+		if (!this.isCheckScheduled.get()) {
+			this.timer.scheduleUnless(this.isCheckScheduled, CHECK_INTERVAL, this::check);
 		}
 	}
 
@@ -191,8 +191,8 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	private void expireLater(EvictionLog log) {
-		if (log.expire(this.timer.millis()) && this.isExpiryScheduled.compareAndSet(false, true)) {
-			this.timer.schedule(EXPIRY_INTERVAL, () -> {
+		if (log.expire(this.timer.millis())) {
+			this.timer.scheduleUnless(this.isExpiryScheduled, EXPIRY_INTERVAL, () -> {
 				this.isExpiryScheduled.set(false);
 				checkSoon();
 			});

@@ -113,8 +113,8 @@ final class EvictionEventPublisher {
 	}
 
 	void publishSoon() {
-		if (!this.isScheduled.get() && isDue() && this.isScheduled.compareAndSet(false, true)) {
-			this.timer.schedule(BATCH_DELAY, this::publishAndReschedule);
+		if (!this.isScheduled.get() && isDue()) {
+			this.timer.scheduleUnless(this.isScheduled, BATCH_DELAY, this::publishAndReschedule);
 		}
 	}
 

@@ -42,6 +42,9 @@ final class EvictionSender {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+	/** After this time, an error must have lost a request or its outcome. */
+	static final long LOST_REQUEST_MILLIS = TIMEOUT.toMillis() + 2000;
+
 	private final EvictionLog log;
 
 	private final @Nullable EvictionTopic topic;
@@ -74,6 +77,9 @@ final class EvictionSender {
 		synchronized (this) {
 			updateCursors(this.topic, now);
 			for (Cursor cursor : this.cursors.values()) {
+				if (cursor.isInFlight && now - cursor.sentAt >= LOST_REQUEST_MILLIS) {
+					cursor.onFailure(now);
+				}
 				if (cursor.isDue(now)) {
 					due.add(cursor.beginRequest(now));
 				}
@@ -87,7 +93,6 @@ final class EvictionSender {
 		if (version == this.receiversVersion) {
 			return;
 		}
-		this.receiversVersion = version;
 		Map<MemberUri, Cursor> updated = new TreeMap<>();
 		for (EvictionTopic.Receiver receiver : members.receivers()) {
 			Cursor cursor = this.cursors.get(receiver.uri());
@@ -98,6 +103,7 @@ final class EvictionSender {
 			updated.put(receiver.uri(), cursor);
 		}
 		this.cursors = updated;
+		this.receiversVersion = version;
 	}
 
 	/** Members that are up to date have the same position, and share one encoding. */
@@ -120,6 +126,9 @@ final class EvictionSender {
 		long now = this.millis.getAsLong();
 		Request next;
 		synchronized (this) {
+			if (!cursor.isInFlight || cursor.sentAt != sentAt) {
+				return;
+			}
 			if (reply == null || reply.position() > this.log.last()) {
 				cursor.onFailure(now);
 				return;
@@ -211,6 +220,8 @@ final class EvictionSender {
 
 		private boolean isInFlight;
 
+		private long sentAt;
+
 		/** When the first request since the last reply was sent. */
 		private @Nullable Long unansweredSince;
 
@@ -252,6 +263,7 @@ final class EvictionSender {
 
 		Request beginRequest(long now) {
 			this.isInFlight = true;
+			this.sentAt = now;
 			this.unansweredSince = Objects.requireNonNullElse(this.unansweredSince, now);
 			return new Request(this, this.isPositionKnown ? this.position : -1, this.skipUntil);
 		}

@@ -105,14 +105,15 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 	}
 
 	private void schedule() {
-		if (this.isScheduled.compareAndSet(false, true)) {
+		if (!this.isScheduled.get()) {
 			// The logarithm makes only a few members early, whatever the cluster's size
 			int members = Math.max(1, this.node.members().size());
 			double share = Math.log1p(this.random.nextDouble() * members) / Math.log1p(members);
-			this.timer.schedule(MIN_DELAY.plusMillis((long) (share * MAX_RANDOM_DELAY_MILLIS)), () -> {
-				this.isScheduled.set(false);
-				publishNow();
-			});
+			this.timer.scheduleUnless(this.isScheduled, MIN_DELAY.plusMillis((long) (share * MAX_RANDOM_DELAY_MILLIS)),
+					() -> {
+						this.isScheduled.set(false);
+						publishNow();
+					});
 		}
 	}
 
@@ -131,11 +132,20 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 		catch (EventRejectedException ex) {
 			logger.debug("The summary of cache evictions was rejected", ex);
 		}
+		catch (Error ex) {
+			// The timer repeats this call
+			keepDue(needed, isRequest);
+			throw ex;
+		}
 		if (!isDone && NodeState.isRunning(this.node)) {
-			this.neededAt.accumulateAndGet(needed, Math::max);
-			this.isRequestDue.compareAndSet(false, isRequest);
+			keepDue(needed, isRequest);
 			schedule();
 		}
+	}
+
+	private void keepDue(long needed, boolean isRequest) {
+		this.isRequestDue.compareAndSet(false, isRequest);
+		this.neededAt.accumulateAndGet(needed, Math::max);
 	}
 
 	/** Returns whether the limit has allowed the whole summary. */

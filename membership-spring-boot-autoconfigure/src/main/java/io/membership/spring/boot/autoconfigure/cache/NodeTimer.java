@@ -2,13 +2,12 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
+import io.membership.concurrent.ResilientExecutor;
 import io.membership.concurrent.Threads;
 import io.membership.net.Platform;
 import io.membership.net.ProtocolThread;
@@ -16,7 +15,6 @@ import io.membership.net.SeededPlatform;
 import io.membership.node.listeners.CoalescingCallbackQueue;
 
 import org.springframework.context.ApplicationContext;
-import org.springframework.scheduling.support.TaskUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -53,14 +51,8 @@ final class NodeTimer {
 		}
 		else {
 			// A real protocol thread would keep a thread and a selector while it is idle
-			ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, Threads.factory(THREAD_NAME),
-					new ThreadPoolExecutor.DiscardPolicy());
-			timers.setKeepAliveTime(10, TimeUnit.SECONDS);
-			timers.allowCoreThreadTimeOut(true);
-			this.scheduler = (delay, task) -> {
-				Future<?> unused = timers.schedule(TaskUtils.decorateTaskWithErrorHandler(task, null, true),
-						delay.toNanos(), TimeUnit.NANOSECONDS);
-			};
+			ResilientExecutor timers = new ResilientExecutor(Threads.factory(THREAD_NAME));
+			this.scheduler = timers::schedule;
 			this.stop = timers::shutdownNow;
 		}
 	}
@@ -107,6 +99,19 @@ final class NodeTimer {
 
 	void schedule(Duration delay, Runnable task) {
 		this.scheduler.accept(delay, task);
+	}
+
+	/** Schedules a task and sets a flag, unless the flag is set. The task clears it. */
+	void scheduleUnless(AtomicBoolean isScheduled, Duration delay, Runnable task) {
+		if (isScheduled.compareAndSet(false, true)) {
+			try {
+				schedule(delay, task);
+			}
+			catch (Error ex) {
+				isScheduled.set(false);
+				throw ex;
+			}
+		}
 	}
 
 	void stop() {

@@ -105,6 +105,11 @@ final class NonBlockingCacheEvictor {
 			StepRunner runner = new StepRunner(rest);
 			start(runner);
 			isDone = runner.await();
+			Error error = runner.error;
+			if (error != null) {
+				// The caller must learn that the remaining steps have not run
+				throw error;
+			}
 		}
 	}
 
@@ -114,7 +119,12 @@ final class NonBlockingCacheEvictor {
 			removal.accept(entries);
 		}
 		catch (Throwable ex) {
-			reportFailure(entries, ex);
+			try {
+				reportFailure(entries, ex);
+			}
+			catch (Throwable reportingFailure) {
+				// The eviction must end, or later ones of its entries would wait for it
+			}
 		}
 	}
 
@@ -132,6 +142,9 @@ final class NonBlockingCacheEvictor {
 			this.executor.execute(() -> {
 				try {
 					traced.run();
+				}
+				catch (Error ex) {
+					runner.error = ex;
 				}
 				finally {
 					runner.finished.countDown();
@@ -214,6 +227,8 @@ final class NonBlockingCacheEvictor {
 
 		private boolean isAbandoned;
 
+		private volatile @Nullable Error error;
+
 		StepRunner(Iterator<Step> steps) {
 			this.steps = steps;
 		}
@@ -254,10 +269,14 @@ final class NonBlockingCacheEvictor {
 			synchronized (this) {
 				this.current = eviction;
 			}
-			if (entries.key() != null && eviction.entries.key() == null) {
-				evictor.meters.countClear(entries.cache(), ClearReason.BLOCKED);
+			try {
+				if (entries.key() != null && eviction.entries.key() == null) {
+					evictor.meters.countClear(entries.cache(), ClearReason.BLOCKED);
+				}
 			}
-			eviction.run();
+			finally {
+				eviction.run();
+			}
 		}
 
 		/** Returns {@code false} if another thread must run the remaining steps. */

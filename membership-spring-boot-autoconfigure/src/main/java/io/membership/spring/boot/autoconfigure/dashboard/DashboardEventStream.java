@@ -13,9 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -25,6 +22,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
+import io.membership.concurrent.ResilientExecutor;
 import io.membership.concurrent.Threads;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
@@ -117,7 +115,7 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 
 	private @Nullable NodeDiagnostics lastPublishedDiagnostics;
 
-	private @Nullable ScheduledExecutorService executor;
+	private @Nullable ResilientExecutor executor;
 
 	DashboardEventStream(Membership membership, String clusterName, MembershipHistory history,
 			MembershipDashboardProperties properties, SseFrameBuffer frames) {
@@ -144,13 +142,11 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 		this.serializer.recordEvent(event, this.clock.instant());
 		synchronized (this.monitor) {
 			if (this.changedMembers.isEmpty() && this.executor != null) {
-				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishChanges),
-						BATCH_WINDOW.toMillis(), TimeUnit.MILLISECONDS);
+				this.executor.schedule(BATCH_WINDOW, () -> runAndLogFailure(this::publishChanges));
 			}
 			this.changedMembers.add(event.member().uri());
 			if (this.executor != null && isLocalMemberLeft(event.member())) {
-				Future<?> unused = this.executor.schedule(() -> runAndLogFailure(this::publishFullState),
-						LEAVE_REFRESH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+				this.executor.schedule(LEAVE_REFRESH_DELAY, () -> runAndLogFailure(this::publishFullState));
 			}
 		}
 	}
@@ -327,19 +323,13 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			if (this.executor != null) {
 				return;
 			}
-			ScheduledExecutorService started = Executors
-				.newSingleThreadScheduledExecutor(Threads.factory("membership-dashboard"));
+			ResilientExecutor started = new ResilientExecutor(Threads.factory("membership-dashboard"));
 			this.executor = started;
 			this.eventIdPrefix = UUID.randomUUID().toString().substring(0, 8);
-			scheduleEvery(started, REACHABILITY_POLL_INTERVAL, this::publishReachability);
-			scheduleEvery(started, HEARTBEAT_INTERVAL, this::sendHeartbeat);
+			started.repeat(REACHABILITY_POLL_INTERVAL, () -> runAndLogFailure(this::publishReachability));
+			started.repeat(HEARTBEAT_INTERVAL, () -> runAndLogFailure(this::sendHeartbeat));
 			started.execute(() -> runAndLogFailure(this::publishChanges));
 		}
-	}
-
-	private void scheduleEvery(ScheduledExecutorService executor, Duration period, Runnable task) {
-		Future<?> unused = executor.scheduleWithFixedDelay(() -> runAndLogFailure(task), period.toMillis(),
-				period.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	void runAndLogFailure(Runnable task) {
@@ -359,7 +349,7 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	 */
 	@Override
 	public void stop() {
-		ScheduledExecutorService stopped;
+		ResilientExecutor stopped;
 		synchronized (this.monitor) {
 			stopped = this.executor;
 			this.executor = null;

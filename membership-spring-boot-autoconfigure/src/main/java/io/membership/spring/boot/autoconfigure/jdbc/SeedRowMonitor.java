@@ -49,9 +49,7 @@ final class SeedRowMonitor {
 			// The next seed lookup warns if the database stays unavailable
 			logger.debug("Could not check this node's row in the {}", this.provider, ex);
 		}
-		finally {
-			start();
-		}
+		start();
 	}
 
 }

@@ -1,8 +1,8 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
+import io.membership.concurrent.ResilientExecutor;
 import io.membership.spring.boot.messages.WebMvcTopic;
 
 import org.springframework.http.HttpMethod;
@@ -15,9 +15,9 @@ final class TopicSseEmitters<T> implements WebMvcTopic {
 
 	private final Supplier<TopicStream<T>> streams;
 
-	private final ScheduledExecutorService executor;
+	private final ResilientExecutor executor;
 
-	TopicSseEmitters(Supplier<TopicStream<T>> streams, ScheduledExecutorService executor) {
+	TopicSseEmitters(Supplier<TopicStream<T>> streams, ResilientExecutor executor) {
 		this.streams = streams;
 		this.executor = executor;
 	}

@@ -3,8 +3,6 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 import io.membership.TopicRegistration;
 import org.jspecify.annotations.Nullable;
@@ -59,14 +57,12 @@ final class TopicStream<T> {
 	}
 
 	void startHeartbeat() {
-		Future<?> task = this.streams.repeat(this::addHeartbeat, this.settings.heartbeat());
-		onClose(() -> task.cancel(false));
+		onClose(this.streams.executor().repeat(this.settings.heartbeat(), this::addHeartbeat)::cancel);
 	}
 
 	/** Runs a task after a delay, unless the stream has closed by then. */
 	void schedule(Runnable task, Duration delay) {
-		Future<?> scheduled = this.streams.executor().schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-		onClose(() -> scheduled.cancel(false));
+		onClose(this.streams.executor().schedule(delay, task)::cancel);
 	}
 
 	void addHeartbeat() {

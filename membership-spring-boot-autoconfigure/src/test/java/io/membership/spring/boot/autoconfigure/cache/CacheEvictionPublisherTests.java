@@ -30,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willCallRealMethod;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 
@@ -69,6 +70,7 @@ class CacheEvictionPublisherTests {
 		willAnswer((call) -> this.timers
 			.add(Map.entry(this.now + call.<Duration>getArgument(0).toMillis(), call.getArgument(1)))).given(this.timer)
 			.schedule(any(), any());
+		willCallRealMethod().given(this.timer).scheduleUnless(any(), any(), any());
 		setNodeRunning(true);
 		willAnswer((call) -> {
 			if (this.rejections-- > 0) {

@@ -39,6 +39,17 @@ class EvictionSenderTests {
 	}
 
 	@Test
+	void requestWhoseOutcomeWasLostIsReplaced() {
+		connect("a");
+		evict(1);
+		RecordingTopic.Request lost = this.members.take("a");
+		pass(EvictionSender.LOST_REQUEST_MILLIS);
+		pass(500);
+		lost.reply(1);
+		assertThat(this.members.requests).map(RecordingTopic.Request::batch).containsExactly(EvictionBatch.empty(7));
+	}
+
+	@Test
 	void memberHasAtMostOneRequestInFlight() {
 		connect("a");
 		evict(3);

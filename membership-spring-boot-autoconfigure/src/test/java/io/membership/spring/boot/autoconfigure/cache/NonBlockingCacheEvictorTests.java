@@ -31,6 +31,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
@@ -208,6 +209,25 @@ class NonBlockingCacheEvictorTests {
 		this.evictor.evictInOrder(List.of(blocked("slow", 1), blocked("slow", 2)));
 		this.watchdogTasks.forEach(Runnable::run);
 		assertThat(output).containsOnlyOnce("cache=slow");
+	}
+
+	@Test
+	void errorInTheReportOfAFailureDoesNotBlockLaterEvictionsOfTheKey() {
+		this.meters.config().onMeterAdded((meter) -> {
+			throw new OutOfMemoryError("on purpose");
+		});
+		this.evictor.evictInOrder(List.of(step(target("prices", 1), true, (entries) -> {
+			throw new OutOfMemoryError("on purpose");
+		}), step(target("prices", 1), true, this::note)));
+		await().pollDelay(Duration.ZERO).until(() -> this.calls.contains("prices/1"));
+	}
+
+	@Test
+	void errorThatEndsTheStepsReachesTheCaller() {
+		Step failing = new Step(() -> {
+			throw new LinkageError("on purpose");
+		}, target("prices", 1), true, this::note);
+		assertThatExceptionOfType(LinkageError.class).isThrownBy(() -> this.evictor.evictInOrder(List.of(failing)));
 	}
 
 	@Test

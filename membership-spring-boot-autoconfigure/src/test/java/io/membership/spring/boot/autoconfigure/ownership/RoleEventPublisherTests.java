@@ -13,6 +13,7 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,8 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
@@ -180,6 +183,15 @@ class RoleEventPublisherTests {
 		this.integrationRunner.withBean(Failing.class)
 			.run((context) -> await()
 				.until(() -> context.getBean(SmartLifecycleRoleController.class).allEndpointsRunning("queue")));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void logOfAFailedListenerSaysThatTheInstanceKeepsTheRole(CapturedOutput output) {
+		this.contextRunner.withPropertyValues("membership.enabled=false")
+			.withBean(Failing.class)
+			.run((context) -> await()
+				.until(() -> output.getAll().contains("role=queue. This instance keeps the role")));
 	}
 
 	@Test

@@ -77,6 +77,8 @@ public final class CallerZoneTracker implements MembershipListener, AutoCloseabl
 
 	private List<Long> published = List.of();
 
+	private volatile long period;
+
 	public CallerZoneTracker(Membership membership, String application, String zone,
 			Function<Duration, Executor> delayedExecutor) {
 		this.membership = membership;
@@ -85,7 +87,7 @@ public final class CallerZoneTracker implements MembershipListener, AutoCloseabl
 		this.delayedExecutor = delayedExecutor;
 		this.subscription = membership.subscribe(this);
 		membership.members().keySet().forEach(this::updateCaller);
-		delayedExecutor.apply(PERIOD).execute(this::endPeriod);
+		delayedExecutor.apply(PERIOD).execute(() -> endPeriod(0));
 	}
 
 	String zone() {
@@ -130,8 +132,12 @@ public final class CallerZoneTracker implements MembershipListener, AutoCloseabl
 		}
 	}
 
-	private void endPeriod() {
-		this.delayedExecutor.apply(PERIOD).execute(this::endPeriod);
+	/** May be repeated after an error, and must then not schedule a second successor. */
+	private void endPeriod(long number) {
+		if (number == this.period) {
+			this.delayedExecutor.apply(PERIOD).execute(() -> endPeriod(number + 1));
+			this.period = number + 1;
+		}
 		this.recentlyCalled.keySet()
 			.forEach((serviceHash) -> this.recentlyCalled.computeIfPresent(serviceHash,
 					(key, calledInPeriod) -> calledInPeriod ? false : null));

@@ -120,8 +120,10 @@ public final class HealthGroupMonitor extends BeforeOrAfterNodeLifecycle
 	}
 
 	private void scheduleCheck(Duration delay) {
-		long number = ++this.currentCheck;
+		long number = this.currentCheck + 1;
 		this.delayedExecutor.apply(delay).execute(() -> runCheck(number));
+		// If the scheduling fails, the repetition of the current check must still count
+		this.currentCheck = number;
 	}
 
 	private void runCheck(long number) {
@@ -151,9 +153,9 @@ public final class HealthGroupMonitor extends BeforeOrAfterNodeLifecycle
 			onResult(number, "earlier checks still hang");
 			return false;
 		}
-		this.runningChecks++;
 		this.delayedExecutor.apply(TIMEOUT)
 			.execute(() -> onResult(number, "the check takes longer than " + TIMEOUT.toSeconds() + " s"));
+		this.runningChecks++;
 		return true;
 	}
 
@@ -193,8 +195,8 @@ public final class HealthGroupMonitor extends BeforeOrAfterNodeLifecycle
 	}
 
 	private void publish(boolean up) {
-		this.isUp = up;
 		HealthEntry.publish(this.membership, up);
+		this.isUp = up;
 	}
 
 }

@@ -1,12 +1,9 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.coordination;
 
 import java.time.Duration;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.membership.concurrent.ResilientExecutor;
 import io.membership.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +16,7 @@ final class RunTimeLimiter {
 
 	private static final String THREAD_NAME = "membership-exclusive-time-limit";
 
-	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Threads.factory(THREAD_NAME),
-			new ThreadPoolExecutor.DiscardPolicy());
-
-	RunTimeLimiter() {
-		this.timer.setRemoveOnCancelPolicy(true);
-	}
+	private final ResilientExecutor timer = new ResilientExecutor(Threads.factory(THREAD_NAME));
 
 	/**
 	 * Limits the run on the current thread.
@@ -34,8 +26,7 @@ final class RunTimeLimiter {
 	Limit start(@Nullable Duration duration, Consumer<Thread> onExpiry) {
 		Limit limit = new Limit();
 		if (duration != null) {
-			limit.timeout = this.timer.schedule(() -> Threads.create(THREAD_NAME, () -> limit.expire(onExpiry)).start(),
-					duration.toMillis(), TimeUnit.MILLISECONDS);
+			limit.timeout = this.timer.scheduleOnNewThread(THREAD_NAME, duration, () -> limit.expire(onExpiry));
 		}
 		return limit;
 	}
@@ -48,15 +39,19 @@ final class RunTimeLimiter {
 
 		private final Thread thread = Thread.currentThread();
 
-		private @Nullable Future<?> timeout;
+		private ResilientExecutor.@Nullable Task timeout;
 
 		private boolean isOver;
 
 		private synchronized void expire(Consumer<Thread> onExpiry) {
 			if (!this.isOver) {
 				this.isOver = true;
-				onExpiry.accept(this.thread);
-				this.thread.interrupt();
+				try {
+					onExpiry.accept(this.thread);
+				}
+				finally {
+					this.thread.interrupt();
+				}
 			}
 		}
 
@@ -71,7 +66,7 @@ final class RunTimeLimiter {
 			}
 			this.isOver = true;
 			if (this.timeout != null) {
-				this.timeout.cancel(false);
+				this.timeout.cancel();
 			}
 			return true;
 		}

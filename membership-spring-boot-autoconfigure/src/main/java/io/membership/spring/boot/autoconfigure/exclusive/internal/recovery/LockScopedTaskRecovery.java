@@ -102,7 +102,7 @@ final class LockScopedTaskRecovery {
 				boolean isBackingOff = lastFailure != null
 						&& this.clock.millis() - lastFailure < this.retryIntervalMillis;
 				if (lock.isHeld() && !isBackingOff && this.active.add(name)) {
-					Threads.create("membership-exclusive-recovery", () -> recover(lock)).start();
+					startRecovery(lock);
 				}
 			}
 		}
@@ -111,6 +111,16 @@ final class LockScopedTaskRecovery {
 					"Failed to query the database for unfinished Spring Batch jobs and event publications "
 							+ "(left by instances that crashed or stopped). Retrying in {} ms. Error: {}",
 					this.retryIntervalMillis, DatabaseFailures.describe(ex));
+		}
+	}
+
+	private void startRecovery(LocalLockState lock) {
+		try {
+			Threads.create("membership-exclusive-recovery", () -> recover(lock)).start();
+		}
+		catch (OutOfMemoryError ex) {
+			this.active.remove(lock.name());
+			throw ex;
 		}
 	}
 

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
+import io.membership.concurrent.ErrorReporter;
 import io.membership.concurrent.Threads;
 
 /**
@@ -38,16 +39,21 @@ public final class LeaseHeartbeat {
 
 	/**
 	 * Starts the thread.
-	 * @param task runs one heartbeat, and must not throw an exception. It returns the
-	 * delay until the next heartbeat, in milliseconds from the start of the current one.
+	 * @param task runs one heartbeat, and is repeated if it throws. It returns the delay
+	 * until the next heartbeat, in milliseconds from the start of the current one.
 	 * @param onStop runs on the heartbeat thread after the last heartbeat
 	 */
 	public void start(LongSupplier task, Runnable onStop) {
+		ErrorReporter errors = new ErrorReporter(() -> {
+		});
 		Threads.create("membership-exclusive", () -> {
 			try {
-				while (!this.stopped) {
-					runOnce(task);
-				}
+				errors.runLoop("the renewal of the lease", () -> {
+					if (!this.stopped) {
+						runOnce(task);
+					}
+					return !this.stopped;
+				});
 				onStop.run();
 			}
 			finally {
@@ -60,8 +66,13 @@ public final class LeaseHeartbeat {
 	private void runOnce(LongSupplier task) {
 		this.wakeUps.drainPermits();
 		CountDownLatch done = this.next.getAndSet(new CountDownLatch(1));
-		long due = this.clock.millis() + task.getAsLong();
-		done.countDown();
+		long due;
+		try {
+			due = this.clock.millis() + task.getAsLong();
+		}
+		finally {
+			done.countDown();
+		}
 		try {
 			// Rate-limit heartbeats, so that frequent wake-ups do not flood the database
 			Thread.sleep(MIN_INTERVAL_MILLIS);

@@ -22,9 +22,11 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 
 /** Tests {@link HealthGroupMonitor} in virtual time. */
@@ -72,6 +74,16 @@ class HealthGroupMonitorTests {
 		assertThat(output).doesNotContain("group=traffic");
 		run(60);
 		assertThat(output).containsOnlyOnce("group=traffic");
+	}
+
+	@Test
+	void resultIsPublishedByTheNextCheckAfterAnError() {
+		willThrow(new LinkageError("on purpose")).willAnswer((call) -> this.published.add(true))
+			.given(this.membership)
+			.setPayload(eq("discovery-health"), any());
+		assertThatExceptionOfType(LinkageError.class).isThrownBy(() -> run(1));
+		run(3);
+		assertThat(this.published).containsExactly(false, true);
 	}
 
 	@Test

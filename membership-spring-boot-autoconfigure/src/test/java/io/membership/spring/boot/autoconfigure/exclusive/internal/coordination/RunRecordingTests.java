@@ -27,9 +27,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.CannotCreateTransactionException;
@@ -75,6 +75,16 @@ class RunRecordingTests extends AbstractJobProcessTests {
 		assertThat(process.run(job)).isFalse();
 		assertThat(process.heartbeat().heartbeat().run(job)).isTrue();
 		assertThat(outcomes()).containsExactly("interrupted", "completed");
+	}
+
+	@Test
+	void jobRunsAgainAfterAnErrorAtTheEndOfARun() {
+		JobProcess process = start();
+		ExclusiveJob job = process.unscheduledJob(LOCK);
+		assertThatExceptionOfType(LinkageError.class).isThrownBy(() -> process.run(job, (lease) -> {
+			throw new UnclassifiableException();
+		}));
+		assertThat(process.heartbeat().heartbeat().run(job)).isTrue();
 	}
 
 	@Test
@@ -302,6 +312,18 @@ class RunRecordingTests extends AbstractJobProcessTests {
 					}
 				})));
 		assertThat(output).containsOnlyOnce("called another @Exclusive method");
+	}
+
+	/** Fails the code that determines the outcome of a run. */
+	private static final class UnclassifiableException extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		@Override
+		public synchronized Throwable getCause() {
+			throw new LinkageError("on purpose");
+		}
+
 	}
 
 }

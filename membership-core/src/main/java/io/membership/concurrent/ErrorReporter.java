@@ -1,4 +1,4 @@
-package io.membership.node.state;
+package io.membership.concurrent;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -93,12 +93,20 @@ public final class ErrorReporter {
 			}
 			catch (Throwable ex) {
 				report(context, ex);
-				// Wait before retrying, because a cause such as low memory may take time
-				// to clear. Reset the interrupt flag first, because parkNanos does not
-				// wait on an interrupted thread.
-				Thread.interrupted();
-				LockSupport.parkNanos(RETRY_DELAY_NANOS);
+				pause();
 			}
+		}
+	}
+
+	/** Waits before a retry, because a cause such as low memory takes time to clear. */
+	private static void pause() {
+		try {
+			// parkNanos does not wait on an interrupted thread
+			Thread.interrupted();
+			LockSupport.parkNanos(RETRY_DELAY_NANOS);
+		}
+		catch (Throwable ex) {
+			// The first use of a class needs memory
 		}
 	}
 

@@ -1,4 +1,4 @@
-package io.membership.node.state;
+package io.membership.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

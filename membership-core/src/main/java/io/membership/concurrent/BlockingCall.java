@@ -1,4 +1,4 @@
-package io.membership.net;
+package io.membership.concurrent;
 
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the result
  */
-final class BlockingCall<T extends @Nullable Object> implements Runnable {
+public final class BlockingCall<T extends @Nullable Object> implements Runnable {
 
 	private final Supplier<T> task;
 
@@ -24,7 +24,7 @@ final class BlockingCall<T extends @Nullable Object> implements Runnable {
 
 	private volatile boolean isComplete;
 
-	BlockingCall(Supplier<T> task) {
+	public BlockingCall(Supplier<T> task) {
 		this.task = task;
 	}
 
@@ -47,7 +47,7 @@ final class BlockingCall<T extends @Nullable Object> implements Runnable {
 	 * may call this method.
 	 */
 	@SuppressWarnings("NullAway") // The result is null only if T is nullable
-	T await() {
+	public T await() {
 		boolean interrupted = false;
 		while (!this.isComplete) {
 			LockSupport.park(this);

@@ -1,0 +1,170 @@
+package io.membership.messaging;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import io.membership.Encryption;
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MessageException;
+import io.membership.Messages;
+import io.membership.messaging.ByteBudget.SharedContent;
+import io.membership.net.ProtocolThread;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests {@link MessageTransport} in virtual time, with a member that never answers. Each
+ * run lets another call to the message thread or the network run out of memory.
+ */
+class MessageTransportTests {
+
+	private static final MemberUri PEER = MemberUri.parse("peer:1");
+
+	private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
+
+	private final List<Long> connectionAttempts = new ArrayList<>();
+
+	private final MessageTransport transport = createTransport();
+
+	private long now;
+
+	private int callsUntilError;
+
+	static IntStream failingCalls() {
+		return IntStream.rangeClosed(1, 30);
+	}
+
+	@ParameterizedTest
+	@MethodSource("failingCalls")
+	void linkKeepsReconnectingAtItsNormalPace(int failingCall) {
+		this.callsUntilError = failingCall;
+		attempt(() -> this.transport.offer(PEER, "news", new SharedContent(new byte[1]), false, null));
+		pass(20);
+		assertThat(this.callsUntilError).as("the error has struck").isNotPositive();
+		this.connectionAttempts.clear();
+		pass(30);
+		assertThat(this.connectionAttempts).hasSizeGreaterThan(1);
+		assertThat(this.connectionAttempts.get(1) - this.connectionAttempts.get(0))
+			.isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(FrameConnection.HANDSHAKE_SECONDS));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void requestTimesOut(int failingCall) {
+		List<MessageException> failures = new ArrayList<>();
+		this.callsUntilError = failingCall;
+		attempt(() -> this.transport.requests()
+			.start(PEER, "news", 1, MessageTransport::notRunning, new PendingRequests.ReplyCallback() {
+
+				@Override
+				public void onReply(byte[] content) {
+				}
+
+				@Override
+				public void onFailure(MessageException cause) {
+					failures.add(cause);
+				}
+
+			}));
+		pass(2);
+		assertThat(failures).hasSize(1);
+	}
+
+	/** Like the event loop, repeats a timer that has run out of memory. */
+	private void pass(int seconds) {
+		for (int i = 0; i < seconds; i++) {
+			long end = this.now + TimeUnit.SECONDS.toNanos(1);
+			attempt(this.transport::checkProgress);
+			while (!this.timers.isEmpty() && this.timers.element().dueNanos() <= end) {
+				Timer timer = this.timers.remove();
+				this.now = timer.dueNanos();
+				if (!attempt(timer.task())) {
+					this.timers.add(new Timer(this.now + 1, timer.task()));
+				}
+			}
+			this.now = end;
+		}
+	}
+
+	private static boolean attempt(Runnable task) {
+		try {
+			task.run();
+			return true;
+		}
+		catch (OutOfMemoryError ex) {
+			return false;
+		}
+	}
+
+	private MessageTransport createTransport() {
+		Member self = member(MemberUri.parse("self:1"));
+		Map<MemberUri, Member> all = Map.of(self.uri(), self, PEER, member(PEER));
+		ReadableMembers members = proxy(ReadableMembers.class, (proxy, method, arguments) -> switch (method.getName()) {
+			case "self" -> self;
+			case "get" -> all.get((MemberUri) arguments[0]);
+			case "snapshot" -> all;
+			case "version" -> 1L;
+			default -> false;
+		});
+		MessageCounters counters = new MessageCounters(() -> 0);
+		MessageThread thread = new MessageThread(() -> proxy(ProtocolThread.class, this::call), counters);
+		ConnectionKeys keys = new ConnectionKeys(Encryption.NONE, true);
+		return new MessageTransport(
+				new MessageContext(thread, proxy(MessageNetwork.class, this::call), members,
+						new ReceiverDirectory(members), () -> keys, new ByteBudget(1 << 20), new ByteBudget(1 << 20),
+						counters, () -> this.now, () -> this.now / 1000, () -> new Random(1)),
+				new TopicRegistry((topic) -> {
+					throw new UnsupportedOperationException();
+				}));
+	}
+
+	private static Member member(MemberUri uri) {
+		return new Member(uri, MemberStatus.ALIVE, 1,
+				Map.of(Messages.PAYLOAD_KEY, ReceiverDirectory.toPayload(ReceiverDirectory.filterOf("news"))),
+				Instant.EPOCH, null, null, null);
+	}
+
+	private @Nullable Object call(Object proxy, Method method, Object[] arguments) {
+		if (Set.of("execute", "schedule", "resolve", "clusterTag").contains(method.getName())
+				&& --this.callsUntilError == 0) {
+			throw new OutOfMemoryError("on purpose");
+		}
+		switch (method.getName()) {
+			case "execute" -> attempt((Runnable) arguments[0]);
+			case "schedule" ->
+				this.timers.add(new Timer(this.now + ((Duration) arguments[0]).toNanos(), (Runnable) arguments[1]));
+			case "resolve" -> this.connectionAttempts.add(this.now);
+			default -> {
+				// The other calls have no effect
+			}
+		}
+		return Map.of("isCurrentThread", true, "clusterTag", 0L, "acceptedClusterTags", Set.of()).get(method.getName());
+	}
+
+	private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+		return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, handler));
+	}
+
+	private record Timer(long dueNanos, Runnable task) {
+	}
+
+}

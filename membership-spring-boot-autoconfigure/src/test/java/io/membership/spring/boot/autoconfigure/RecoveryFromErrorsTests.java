@@ -1,0 +1,110 @@
+package io.membership.spring.boot.autoconfigure;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+import org.h2.tools.Server;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests that messages, evictions and jobs continue after an {@link Error}. */
+class RecoveryFromErrorsTests {
+
+	private static final int SHORTAGES = 50;
+
+	private final String database = "mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+	@Test
+	void workContinuesAfterAnErrorInEachCallback() throws InterruptedException {
+		Set<String> failed = ConcurrentHashMap.newKeySet();
+		try (BusyInstances instances = new BusyInstances("jdbc:h2:" + this.database, (callback) -> {
+			if (failed.add(callback)) {
+				throw new OutOfMemoryError("on purpose");
+			}
+		})) {
+			assertThat(instances.awaitProgress()).isEmpty();
+		}
+	}
+
+	@Test
+	@Tag("slow")
+	void workContinuesAfterEachOfManyHeapShortages(@TempDir Path directory) throws Exception {
+		Path result = directory.resolve("result");
+		// H2 would not survive the shortages in the same process
+		Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
+		Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElse("java"), "-Xmx40m",
+				"-Xmn4m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
+				System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+				HeapFiller.class.getName(), result.toString(),
+				"jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/" + this.database)
+			.redirectErrorStream(true)
+			.redirectOutput(Path.of("target", "heap-shortages.log").toFile())
+			.start();
+		try {
+			assertThat(process.waitFor(10, TimeUnit.MINUTES)).as("the process ends").isTrue();
+			assertThat(result).hasContent("shortages=" + SHORTAGES + " stopped=[]");
+		}
+		finally {
+			process.destroyForcibly();
+			server.stop();
+		}
+	}
+
+	/** Fills the heap repeatedly, until some work has stopped. */
+	static final class HeapFiller {
+
+		/** A check waits for reconnections and a renewal of the lease. */
+		private static final int SHORTAGES_PER_CHECK = 10;
+
+		private static volatile Object ballast = "";
+
+		private HeapFiller() {
+		}
+
+		public static void main(String[] arguments) throws Exception {
+			BusyInstances instances = new BusyInstances(arguments[1], (callback) -> {
+			});
+			List<String> stopped = instances.awaitProgress();
+			int shortages = 0;
+			while (stopped.isEmpty() && shortages < SHORTAGES) {
+				fillHeapBriefly();
+				if (++shortages % SHORTAGES_PER_CHECK == 0) {
+					stopped = instances.awaitProgress();
+				}
+				Thread.sleep(100);
+			}
+			Files.writeString(Path.of(arguments[0]), "shortages=" + shortages + " stopped=" + stopped,
+					StandardCharsets.UTF_8);
+			Runtime.getRuntime().halt(0);
+		}
+
+		private static void fillHeapBriefly() throws InterruptedException {
+			// The first call needs memory
+			Thread.sleep(1);
+			Object none = ballast;
+			for (int size = 1 << 16; size >= 1024; size /= 64) {
+				try {
+					while (true) {
+						ballast = new Object[] { ballast, new byte[size] };
+					}
+				}
+				catch (OutOfMemoryError ex) {
+					// Smaller blocks may still fit
+				}
+			}
+			Thread.sleep(20);
+			ballast = none;
+		}
+
+	}
+
+}
