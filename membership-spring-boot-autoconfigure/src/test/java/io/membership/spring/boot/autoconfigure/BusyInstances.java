@@ -66,8 +66,9 @@ final class BusyInstances implements AutoCloseable {
 		// An instance ignores keys of a type that it has never stored
 		cacheOf(this.receiver).put("tea", 1);
 		Cache cache = cacheOf(this.sender);
-		repeat(() -> cache.evict("tea"));
-		startMessages(this.sender.getBean(Membership.class).messages(), remote);
+		List<Runnable> calls = messageCalls(this.sender.getBean(Membership.class).messages(), remote);
+		calls.add(() -> cache.evict("tea"));
+		repeat(() -> calls.forEach(Runnable::run));
 		ExclusiveWork jobs = this.sender.getBean(ExclusiveWork.class);
 		Activity runs = add("job");
 		repeat(() -> jobs.run("job", (lease) -> runs.complete()));
@@ -109,11 +110,12 @@ final class BusyInstances implements AutoCloseable {
 		};
 	}
 
-	private void startMessages(Messages local, Membership remote) {
+	private List<Runnable> messageCalls(Messages local, Membership remote) {
+		List<Runnable> calls = new ArrayList<>();
 		for (int i = 0; i < TOPICS; i++) {
 			Activity messages = add("topic-" + i);
 			remote.messages().subscribe(messages.name, (message) -> messages.complete());
-			repeat(() -> local.publish(messages.name, new byte[1000]));
+			calls.add(() -> local.publish(messages.name, new byte[1000]));
 		}
 		Activity requests = add("responder");
 		remote.messages().respond("echo", (request) -> {
@@ -122,10 +124,11 @@ final class BusyInstances implements AutoCloseable {
 		});
 		Activity replies = add("reply");
 		MemberUri uri = remote.myself().uri();
-		repeat(() -> {
+		calls.add(() -> {
 			Future<?> unused = local.request(uri, "echo", new byte[1000], Duration.ofSeconds(1))
 				.thenRun(replies::complete);
 		});
+		return calls;
 	}
 
 	private Activity add(String name) {

@@ -42,7 +42,7 @@ class RecoveryFromErrorsTests {
 		// H2 would not survive the shortages in the same process
 		Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
 		Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElse("java"), "-Xmx40m",
-				"-Xmn4m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
+				"-Xmn4m", "-XX:MarkSweepDeadRatio=0", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
 				System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
 				HeapFiller.class.getName(), result.toString(),
 				"jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/" + this.database)
@@ -91,7 +91,8 @@ class RecoveryFromErrorsTests {
 			// The first call needs memory
 			Thread.sleep(1);
 			Object none = ballast;
-			for (int size = 1 << 16; size >= 1024; size /= 64) {
+			// Each failed allocation costs full collections, so few sizes are tried
+			for (int size = 1 << 15; size >= 1 << 11; size /= 16) {
 				try {
 					while (true) {
 						ballast = new Object[] { ballast, new byte[size] };
