@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * sender. Guarded by the {@link TopicInbox}.
  * <p>
  * A full heap must not lose a delivery. The queues are therefore linked lists, which stay
- * intact if they cannot grow, and a delivery is removed only after each allocation for it.
+ * intact if they cannot grow, and a delivery is removed only after each allocation for
+ * it.
  */
 @SuppressWarnings("JdkObsolete")
 final class DeliveryQueue {

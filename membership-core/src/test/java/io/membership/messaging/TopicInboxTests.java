@@ -151,8 +151,9 @@ class TopicInboxTests {
 
 	private void addRequest() {
 		assertThat(this.inbox.tryReserve(1)).isTrue();
-		this.inbox.addRequest(SENDER, new byte[1], Duration.ofSeconds(1).toNanos(), DeliveryQueue.Gate.OPEN, (status, reply) -> {
-		}, () -> this.calls.add("done"));
+		this.inbox.addRequest(SENDER, new byte[1], Duration.ofSeconds(1).toNanos(), DeliveryQueue.Gate.OPEN,
+				(status, reply) -> {
+				}, () -> this.calls.add("done"));
 	}
 
 	private void assertCalls(String... expected) throws InterruptedException {
