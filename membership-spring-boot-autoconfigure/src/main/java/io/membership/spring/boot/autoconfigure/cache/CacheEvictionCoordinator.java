@@ -42,7 +42,7 @@ final class CacheEvictionCoordinator
 
 	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionCoordinator.class);
 
-	private final CacheEvictionPublisher publisher;
+	private final EvictionSink sink;
 
 	private final ConfigurableApplicationContext context;
 
@@ -69,12 +69,12 @@ final class CacheEvictionCoordinator
 
 	private volatile boolean hasStarted;
 
-	CacheEvictionCoordinator(CacheEvictionPublisher publisher, NonBlockingCacheEvictor evictor,
+	CacheEvictionCoordinator(EvictionSink sink, NonBlockingCacheEvictor evictor,
 			RecentEvictions recentEvictions, CacheMeters meters, ConfigurableApplicationContext context) {
 		this.recentEvictions = recentEvictions;
 		this.meters = meters;
 		this.context = context;
-		this.publisher = publisher;
+		this.sink = sink;
 		this.evictor = evictor;
 	}
 
@@ -138,14 +138,14 @@ final class CacheEvictionCoordinator
 			// The manager delegates to another one, which has remembered the cache
 			return decorated;
 		}
-		ClusteredCache shared = cache(cache.getName());
-		if (!shared.handedOut().contains(manager, cache)) {
-			if (!shared.handedOut().isRenamed() && !requestedName.equals(cache.getName())) {
+		ClusteredCache clustered = cache(cache.getName());
+		if (!clustered.handedOut().contains(manager, cache)) {
+			if (!clustered.handedOut().isRenamed() && !requestedName.equals(cache.getName())) {
 				this.meters.onRenamed(cache.getName(), requestedName);
 			}
-			shared.handedOut().add(manager, requestedName, cache);
+			clustered.handedOut().add(manager, requestedName, cache);
 		}
-		return new EvictionBroadcastingCache(manager, cache, this, shared, operation);
+		return new EvictionBroadcastingCache(manager, cache, this, clustered, operation);
 	}
 
 	/** Only a context that {@code SpringApplication} has started has runners. */
@@ -308,7 +308,7 @@ final class CacheEvictionCoordinator
 							+ "Use strings, numbers, enums, the JDK's value types, or records and lists of them, with at most 65,000 characters.",
 					entries.cache(), key.getClass().getName());
 		}
-		return () -> this.publisher.add(entries.cache(), encoded);
+		return () -> this.sink.add(entries.cache(), encoded);
 	}
 
 	boolean isBroadcastSuppressed() {

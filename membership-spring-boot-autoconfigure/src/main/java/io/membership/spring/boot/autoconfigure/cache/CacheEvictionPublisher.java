@@ -35,7 +35,7 @@ import org.springframework.util.function.SingletonSupplier;
  * Appends this instance's evictions to the {@link EvictionLog}, and drives the two
  * carriers that read it. Evictions wait while the node has not started. Thread-safe.
  */
-final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
+final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle implements EvictionSink {
 
 	/**
 	 * How often the timeouts and retries of the carriers are checked while they have
@@ -80,7 +80,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	 */
 	private Map<String, Long> uncounted = new TreeMap<>();
 
-	private volatile @Nullable Source source;
+	private volatile @Nullable Outbox source;
 
 	private volatile Runnable summaryRequest = () -> {
 	};
@@ -106,13 +106,10 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 		this.summaryRequest = action;
 	}
 
-	/**
-	 * Sends an eviction. Waits only if the context has already closed.
-	 * @param key the encoded key, or {@code null} for the whole cache
-	 */
-	void add(String cache, @Nullable Object key) {
+	@Override
+	public void add(String cache, @Nullable Object key) {
 		TraceHeaders trace = this.tracing.traceBatchItem(EvictionEvent.NAME);
-		Source current = openSource();
+		Outbox current = openSource();
 		synchronized (this) {
 			// Another thread may have opened the source meanwhile
 			current = (current != null) ? current : this.source;
@@ -139,12 +136,12 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	 * Returns the source, once the node runs. Each start has another one, because several
 	 * processes can be restored from one checkpoint.
 	 */
-	private @Nullable Source openSource() {
-		Source current = this.source;
+	private @Nullable Outbox openSource() {
+		Outbox current = this.source;
 		if (current != null || !isRunning() || !NodeState.isRunning(node())) {
 			return current;
 		}
-		Source opened = new Source(node(),
+		Outbox opened = new Outbox(node(),
 				new EvictionLog(this.timer.platform().createRandom().nextLong(Long.MAX_VALUE)));
 		synchronized (this) {
 			if (this.source == null) {
@@ -178,7 +175,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 	private void check() {
 		this.isCheckScheduled.set(false);
-		Source current = openSource();
+		Outbox current = openSource();
 		if (current == null || !NodeState.isRunning(node())) {
 			return;
 		}
@@ -244,7 +241,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	private void flush() {
-		Source current = openSource();
+		Outbox current = openSource();
 		if (current == null || !NodeState.isRunning(node())) {
 			return;
 		}
@@ -297,7 +294,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 	}
 
 	/** The log of one start, with its carriers. */
-	private final class Source {
+	private final class Outbox {
 
 		private final EvictionLog log;
 
@@ -309,7 +306,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 
 		private boolean isAnnounced;
 
-		Source(Membership node, EvictionLog log) {
+		Outbox(Membership node, EvictionLog log) {
 			NodeTimer clock = CacheEvictionPublisher.this.timer;
 			MembershipFacade engine = NodeState.engine(node);
 			EvictionTopic connections = (engine != null) ? engine.evictionTopic() : null;
@@ -325,7 +322,7 @@ final class CacheEvictionPublisher extends BeforeOrAfterNodeLifecycle {
 			long now = CacheEvictionPublisher.this.timer.millis();
 			Eviction eviction = this.log.append(cache, key, trace, now);
 			CacheEvictionPublisher.this.histories
-				.settle(new BatchReport(cache, this.log.source(), eviction.number(), 0), now);
+				.settle(new EvictionReport(cache, this.log.source(), eviction.number(), 0), now);
 		}
 
 		void sendDue() {

@@ -7,10 +7,10 @@ import org.springframework.cache.Cache;
 /**
  * What this instance knows about the caches of all managers that have one name.
  *
- * @param isShared whether the application has obtained the native cache
+ * @param isNativeCacheObtained whether the application has obtained the native cache
  */
 record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
-		AtomicBoolean isShared) {
+		AtomicBoolean isNativeCacheObtained) {
 
 	static ClusteredCache create(RecentEvictions recent) {
 		CacheLoadTracker loads = new CacheLoadTracker(recent);
@@ -22,7 +22,7 @@ record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutC
 	 * Returns whether a removal may have to wait for a loader, or for another process.
 	 */
 	boolean mayBlock(Cache cache) {
-		return this.loads.hasRunLoader() || this.isShared.get() || !CacheInspector.isPlainLocalCache(cache);
+		return this.loads.hasRunLoader() || this.isNativeCacheObtained.get() || !CacheInspector.isPlainLocalCache(cache);
 	}
 
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param evictions the others, in order
  * @param traces the trace headers, or an empty text
  */
-record EvictionBatch(long source, long after, long last, List<BatchReport> skipped, List<Eviction> evictions,
+record EvictionBatch(long source, long after, long last, List<EvictionReport> skipped, List<Eviction> evictions,
 		String traces) {
 
 	/** Returns the batch that only asks for the receiver's position. */

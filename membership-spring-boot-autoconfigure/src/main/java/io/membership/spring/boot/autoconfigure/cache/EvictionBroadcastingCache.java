@@ -43,7 +43,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	private final @Nullable CacheOperation operation;
 
-	private final ClusteredCache shared;
+	private final ClusteredCache clustered;
 
 	private final CacheLoadTracker loads;
 
@@ -57,14 +57,14 @@ final class EvictionBroadcastingCache implements Cache {
 
 	private volatile boolean hasRolledBack;
 
-	EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator, ClusteredCache shared,
+	EvictionBroadcastingCache(Object manager, Cache target, CacheEvictionCoordinator coordinator, ClusteredCache clustered,
 			@Nullable CacheOperation operation) {
 		this.manager = manager;
 		this.target = target;
 		this.coordinator = coordinator;
 		this.operation = operation;
-		this.shared = shared;
-		this.loads = shared.loads();
+		this.clustered = clustered;
+		this.loads = clustered.loads();
 		this.operationVersion = this.loads.version();
 	}
 
@@ -76,7 +76,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	/** Returns a copy of this decorator for use by one annotated cache operation. */
 	EvictionBroadcastingCache forOperation(CacheOperation cacheOperation) {
-		return new EvictionBroadcastingCache(this.manager, this.target, this.coordinator, this.shared, cacheOperation);
+		return new EvictionBroadcastingCache(this.manager, this.target, this.coordinator, this.clustered, cacheOperation);
 	}
 
 	boolean hasOperation() {
@@ -101,7 +101,7 @@ final class EvictionBroadcastingCache implements Cache {
 	}
 
 	private long beginLookup(Object key) {
-		this.shared.keyTypes().onUse(key);
+		this.clustered.keyTypes().onUse(key);
 		return this.loads.beginLookup();
 	}
 
@@ -116,7 +116,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public Object getNativeCache() {
-		this.shared.isShared().set(true);
+		this.clustered.isNativeCacheObtained().set(true);
 		return this.target.getNativeCache();
 	}
 
@@ -171,7 +171,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-		this.shared.keyTypes().onUse(key);
+		this.clustered.keyTypes().onUse(key);
 		if (markReadAndCheckBypass(key) || this.loads.requiresUncachedLoad(key)) {
 			return this.coordinator.uncachedLoads()
 				.load(evictionTarget(key), this.loads.latestEviction(key), valueLoader);
@@ -193,7 +193,7 @@ final class EvictionBroadcastingCache implements Cache {
 
 	@Override
 	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-		this.shared.keyTypes().onUse(key);
+		this.clustered.keyTypes().onUse(key);
 		if (markReadAndCheckBypass(key) || this.loads.requiresUncachedLoad(key)) {
 			return valueLoader.get();
 		}

@@ -25,7 +25,7 @@ import org.springframework.util.Assert;
  * @param previous for each eviction, the report of the one before it in its cache
  * @param isCopy whether the sender also sends these evictions over connections
  */
-record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean isCopy) {
+record EvictionEvent(EvictionBatch batch, List<EvictionReport> previous, boolean isCopy) {
 
 	static final String NAME = "membership.cache";
 
@@ -36,7 +36,7 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 
 	private static final String ORDER = "membership.order";
 
-	private static final Set<String> RESERVED_NAMES = Set.of(ORDER, BatchReport.PREVIOUS, BatchReport.SUMMARY,
+	private static final Set<String> RESERVED_NAMES = Set.of(ORDER, EvictionReport.PREVIOUS, EvictionReport.SUMMARY,
 			EvictionSummaryPublisher.REQUEST, "membership.trace");
 
 	private static final Long VERSION = 1L;
@@ -54,8 +54,8 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 	static Map<String, Object> encode(long source, List<EvictionLog.Entry> entries, Set<String> overflowed,
 			boolean isCopy, long now) {
 		Map<String, List<Object>> keys = new LinkedHashMap<>();
-		Map<String, BatchReport> replaced = new TreeMap<>();
-		List<BatchReport> previous = new ArrayList<>();
+		Map<String, EvictionReport> replaced = new TreeMap<>();
+		List<EvictionReport> previous = new ArrayList<>();
 		List<String> order = new ArrayList<>();
 		for (EvictionLog.Entry entry : entries) {
 			Eviction eviction = entry.eviction();
@@ -63,10 +63,10 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 			long age = keys.containsKey(cache) ? 0 : Math.max(0, now - entry.previousMillis());
 			List<Object> ofCache = keys.computeIfAbsent(cache, (name) -> new ArrayList<>());
 			if (overflowed.contains(cache)) {
-				replaced.put(cache, new BatchReport(cache, source, eviction.number() - 1, REPLACED_AGE_MILLIS));
+				replaced.put(cache, new EvictionReport(cache, source, eviction.number() - 1, REPLACED_AGE_MILLIS));
 				continue;
 			}
-			previous.add(new BatchReport(cache, source, eviction.number() - 1, age));
+			previous.add(new EvictionReport(cache, source, eviction.number() - 1, age));
 			order.add(cache);
 			if (eviction.key() != null) {
 				ofCache.add(eviction.key());
@@ -78,7 +78,7 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 		previous.addAll(replaced.values());
 		List<String> names = keys.keySet().stream().sorted().toList();
 		Map<String, Object> event = new LinkedHashMap<>(keys);
-		event.put(BatchReport.PREVIOUS, BatchReport.encode(previous));
+		event.put(EvictionReport.PREVIOUS, EvictionReport.encode(previous));
 		event.put(ORDER,
 				List.of(VERSION, entries.get(0).eviction().sequence() - 1,
 						entries.get(entries.size() - 1).eviction().sequence(), isCopy,
@@ -94,7 +94,7 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 				keys.put(cache, (value instanceof List<?> list) ? list : List.of());
 			}
 		});
-		List<BatchReport> previous = BatchReport.decode(event.get(BatchReport.PREVIOUS));
+		List<EvictionReport> previous = EvictionReport.decode(event.get(EvictionReport.PREVIOUS));
 		String traces = TraceHeaders.textIn(event);
 		try {
 			if (event.get(ORDER) instanceof List<?> order && VERSION.equals(order.get(0))) {
@@ -110,22 +110,22 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 		return new EvictionEvent(new EvictionBatch(0, 0, 0, List.of(), evictions, traces), previous, false);
 	}
 
-	private static EvictionEvent decodeOrdered(Map<String, List<?>> keys, List<BatchReport> reports, List<?> order,
+	private static EvictionEvent decodeOrdered(Map<String, List<?>> keys, List<EvictionReport> reports, List<?> order,
 			String traces) {
 		long after = (Long) order.get(1);
 		long last = (Long) order.get(2);
 		List<?> indexes = (List<?>) order.get(4);
-		Assert.isTrue(BatchReport.isInRange(after) && BatchReport.isInRange(last) && after < last,
+		Assert.isTrue(EvictionReport.isInRange(after) && EvictionReport.isInRange(last) && after < last,
 				"The range is invalid");
 		List<String> names = keys.keySet().stream().sorted().toList();
-		Map<String, List<BatchReport>> byCache = reports.stream().collect(Collectors.groupingBy(BatchReport::cache));
+		Map<String, List<EvictionReport>> byCache = reports.stream().collect(Collectors.groupingBy(EvictionReport::cache));
 		Map<String, Integer> counts = new HashMap<>();
 		List<Eviction> evictions = new ArrayList<>();
-		List<BatchReport> previous = new ArrayList<>();
+		List<EvictionReport> previous = new ArrayList<>();
 		for (Object index : indexes) {
 			String cache = names.get(((Long) index).intValue());
 			int position = counts.merge(cache, 1, Integer::sum) - 1;
-			BatchReport report = byCache.getOrDefault(cache, List.of()).get(position);
+			EvictionReport report = byCache.getOrDefault(cache, List.of()).get(position);
 			previous.add(report);
 			// Evictions that a clear replaces have no position, so this sequence can be
 			// too high
@@ -133,9 +133,9 @@ record EvictionEvent(EvictionBatch batch, List<BatchReport> previous, boolean is
 			evictions.add(new Eviction(sequence, cache, report.number() + 1,
 					keyAt(keys.getOrDefault(cache, List.of()), position)));
 		}
-		List<BatchReport> skipped = reports.stream()
+		List<EvictionReport> skipped = reports.stream()
 			.filter((report) -> !counts.containsKey(report.cache()))
-			.map(BatchReport::next)
+			.map(EvictionReport::next)
 			.toList();
 		return new EvictionEvent(new EvictionBatch(reports.get(0).source(), after, last, skipped, evictions, traces),
 				previous, (Boolean) order.get(3));

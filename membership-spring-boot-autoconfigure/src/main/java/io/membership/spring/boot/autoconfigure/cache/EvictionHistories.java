@@ -55,7 +55,7 @@ final class EvictionHistories {
 	 * Records that an eviction exists, and returns whether it has just turned out
 	 * missing.
 	 */
-	synchronized boolean learn(BatchReport report, long now) {
+	synchronized boolean learn(EvictionReport report, long now) {
 		return !isExpired(report.cache(), report.source(), report.number())
 				&& noteMissing(report, open(report, now).learn(report, now));
 	}
@@ -64,11 +64,11 @@ final class EvictionHistories {
 	 * Records that this instance applies the eviction after the given one, and returns
 	 * whether the given one has just turned out missing.
 	 */
-	synchronized boolean applyAfter(BatchReport previous, long now) {
+	synchronized boolean applyAfter(EvictionReport previous, long now) {
 		return noteMissing(previous, open(previous, now).applyAfter(previous, now));
 	}
 
-	private boolean noteMissing(BatchReport report, boolean isMissing) {
+	private boolean noteMissing(EvictionReport report, boolean isMissing) {
 		if (isMissing) {
 			this.incomplete.add(report.cache());
 		}
@@ -76,7 +76,7 @@ final class EvictionHistories {
 	}
 
 	/** Records that this instance has made or applied an eviction and all before it. */
-	synchronized void settle(BatchReport report, long now) {
+	synchronized void settle(EvictionReport report, long now) {
 		open(report, now).settle(report, now);
 	}
 
@@ -84,7 +84,7 @@ final class EvictionHistories {
 	 * Stops expecting an eviction and all before it.
 	 * @return the time of the latest of them that was not applied
 	 */
-	synchronized OptionalLong skip(BatchReport report, long now) {
+	synchronized OptionalLong skip(EvictionReport report, long now) {
 		return isExpired(report.cache(), report.source(), report.number()) ? OptionalLong.empty()
 				: open(report, now).skip(report, now);
 	}
@@ -102,7 +102,7 @@ final class EvictionHistories {
 		return Hash64.fold(Hash64.of(cache), source);
 	}
 
-	private EvictionHistory open(BatchReport report, long now) {
+	private EvictionHistory open(EvictionReport report, long now) {
 		EvictionHistory history = this.byCache.get(report.cache());
 		if (history != null && history.contains(report.source())) {
 			return history;
@@ -172,7 +172,7 @@ final class EvictionHistories {
 	 * Records that an event told the cluster of an eviction, no earlier than the given
 	 * time.
 	 */
-	synchronized void markReported(BatchReport report, long time) {
+	synchronized void markReported(EvictionReport report, long time) {
 		EvictionHistory history = this.byCache.get(report.cache());
 		if (history != null) {
 			history.markReported(report, time);
@@ -191,15 +191,15 @@ final class EvictionHistories {
 	 * Returns the summaries of all caches. The latest eviction of each comes first, and
 	 * the recent ones first among those, because a rate limit may delay the rest.
 	 */
-	synchronized List<BatchReport> summary(long unreportedSince, long now) {
-		List<BatchReport> latest = new ArrayList<>();
-		List<BatchReport> rest = new ArrayList<>();
+	synchronized List<EvictionReport> summary(long unreportedSince, long now) {
+		List<EvictionReport> latest = new ArrayList<>();
+		List<EvictionReport> rest = new ArrayList<>();
 		for (EvictionHistory history : this.byCache.values()) {
-			List<BatchReport> reports = history.summary(unreportedSince, now);
+			List<EvictionReport> reports = history.summary(unreportedSince, now);
 			reports.stream().limit(1).forEach(latest::add);
 			reports.stream().skip(1).forEach(rest::add);
 		}
-		latest.sort(Comparator.comparingLong(BatchReport::ageMillis));
+		latest.sort(Comparator.comparingLong(EvictionReport::ageMillis));
 		latest.addAll(rest);
 		return latest;
 	}

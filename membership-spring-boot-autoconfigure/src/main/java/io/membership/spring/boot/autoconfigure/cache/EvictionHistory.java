@@ -15,9 +15,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A version vector of one cache: for each source, the latest batch of evictions that this
- * instance knows, and the batches that it has not applied. All times are milliseconds on
- * this host's monotonic clock. A batch's time is derived from a reported age without the
+ * A version vector of one cache: for each source, the latest eviction that this
+ * instance knows, and the evictions that it has not applied. All times are milliseconds on
+ * this host's monotonic clock. An eviction's time is derived from a reported age without the
  * time in transit, so it can only be too late, which is the safe error. Guarded by
  * {@link EvictionHistories}.
  */
@@ -25,13 +25,13 @@ final class EvictionHistory {
 
 	/**
 	 * How long a source stays in each summary after this instance has learned of its
-	 * batch.
+	 * eviction.
 	 */
 	static final long RECENT_MILLIS = 120_000;
 
 	/**
 	 * The number of further sources in a summary. An instance that lacks an even older
-	 * batch has been cut off from this one since before these, and almost always lacks
+	 * eviction has been cut off from this one since before these, and almost always lacks
 	 * one of them too.
 	 */
 	static final int OLDER_SOURCES = 16;
@@ -40,7 +40,7 @@ final class EvictionHistory {
 
 	private final long startMillis;
 
-	private final Map<Long, Source> sources = new LinkedHashMap<>();
+	private final Map<Long, SourceNumbers> sources = new LinkedHashMap<>();
 
 	EvictionHistory(String cache, long startMillis) {
 		this.startMillis = startMillis;
@@ -55,91 +55,91 @@ final class EvictionHistory {
 		return this.sources.containsKey(source);
 	}
 
-	/** Adds a source whose batches up to a number were applied before it expired. */
+	/** Adds a source whose evictions up to a number were applied before it expired. */
 	void add(long source, long settled) {
-		this.sources.computeIfAbsent(source, Source::new).settle(settled);
+		this.sources.computeIfAbsent(source, SourceNumbers::new).settle(settled);
 	}
 
 	/**
-	 * Records that a batch exists, and returns whether it has just turned out missing.
+	 * Records that an eviction exists, and returns whether it has just turned out missing.
 	 */
-	boolean learn(BatchReport batch, long now) {
-		long time = now - batch.ageMillis();
-		Source source = update(batch, now);
-		if (source.isApplied(batch.number())) {
+	boolean learn(EvictionReport report, long now) {
+		long time = now - report.ageMillis();
+		SourceNumbers source = update(report, now);
+		if (source.isApplied(report.number())) {
 			return false;
 		}
-		Gap known = source.missing.get(batch.number());
-		source.missing.put(batch.number(),
-				(known != null) ? new Gap(Math.min(known.batchTime, time), known.noticedAt) : new Gap(time, now));
+		Gap known = source.missing.get(report.number());
+		source.missing.put(report.number(),
+				(known != null) ? new Gap(Math.min(known.evictionTime, time), known.noticedAt) : new Gap(time, now));
 		return known == null;
 	}
 
 	/**
-	 * Records that this instance applies the batch after the given one, and returns
+	 * Records that this instance applies the eviction after the given one, and returns
 	 * whether the given one has just turned out missing.
 	 */
-	boolean applyAfter(BatchReport previous, long now) {
+	boolean applyAfter(EvictionReport previous, long now) {
 		boolean isMissing = learn(previous, now);
-		Source source = update(previous.next(), now);
+		SourceNumbers source = update(previous.next(), now);
 		Gap closed = source.missing.remove(previous.number() + 1);
 		if (closed != null) {
-			// Batches that arrive one by one must not postpone the decision
+			// Evictions that arrive one by one must not postpone the decision
 			source.missing.computeIfPresent(previous.number(),
-					(number, gap) -> new Gap(gap.batchTime, Math.min(gap.noticedAt, closed.noticedAt)));
+					(number, gap) -> new Gap(gap.evictionTime, Math.min(gap.noticedAt, closed.noticedAt)));
 		}
 		source.appliedEarly.add(previous.number() + 1);
 		source.settle(source.settled);
 		return isMissing;
 	}
 
-	/** Records that this instance has applied a batch and all before it. */
-	void settle(BatchReport batch, long now) {
-		update(batch, now).settle(batch.number());
+	/** Records that this instance has applied an eviction and all before it. */
+	void settle(EvictionReport report, long now) {
+		update(report, now).settle(report.number());
 	}
 
 	/**
-	 * Stops expecting a batch and all before it.
+	 * Stops expecting an eviction and all before it.
 	 * @return the time of the latest of them that was not applied
 	 */
-	OptionalLong skip(BatchReport batch, long now) {
-		learn(batch, now);
-		Source source = update(batch, now);
-		Map.Entry<Long, Gap> latest = source.missing.floorEntry(batch.number());
-		source.settle(batch.number());
-		return (latest != null) ? OptionalLong.of(latest.getValue().batchTime) : OptionalLong.empty();
+	OptionalLong skip(EvictionReport report, long now) {
+		learn(report, now);
+		SourceNumbers source = update(report, now);
+		Map.Entry<Long, Gap> latest = source.missing.floorEntry(report.number());
+		source.settle(report.number());
+		return (latest != null) ? OptionalLong.of(latest.getValue().evictionTime) : OptionalLong.empty();
 	}
 
 	boolean isApplied(long source, long number) {
-		Source known = this.sources.get(source);
+		SourceNumbers known = this.sources.get(source);
 		return known != null && known.isApplied(number);
 	}
 
-	private Source update(BatchReport batch, long now) {
-		Source source = this.sources.computeIfAbsent(batch.source(), Source::new);
-		if (batch.number() > source.latest) {
-			source.latest = batch.number();
-			source.latestTime = now - batch.ageMillis();
+	private SourceNumbers update(EvictionReport report, long now) {
+		SourceNumbers source = this.sources.computeIfAbsent(report.source(), SourceNumbers::new);
+		if (report.number() > source.latest) {
+			source.latest = report.number();
+			source.latestTime = now - report.ageMillis();
 			// What a new instance inherits must not become recent again
 			source.learnedAt = (source.latestTime < this.startMillis) ? source.latestTime : now;
 			source.reportedAt = Long.MIN_VALUE;
 		}
-		else if (batch.number() == source.latest) {
-			source.latestTime = Math.min(source.latestTime, now - batch.ageMillis());
+		else if (report.number() == source.latest) {
+			source.latestTime = Math.min(source.latestTime, now - report.ageMillis());
 		}
 		return source;
 	}
 
 	/**
-	 * Stops expecting the batches that were noticed as missing until the given time.
+	 * Stops expecting the evictions that were noticed as missing until the given time.
 	 * @return the time of the latest of them
 	 */
 	OptionalLong giveUpMissing(long noticedUntil) {
 		LongStream.Builder times = LongStream.builder();
-		for (Source source : this.sources.values()) {
+		for (SourceNumbers source : this.sources.values()) {
 			for (Map.Entry<Long, Gap> gap : source.missing.descendingMap().entrySet()) {
 				if (gap.getValue().noticedAt <= noticedUntil) {
-					times.add(gap.getValue().batchTime);
+					times.add(gap.getValue().evictionTime);
 					source.settle(gap.getKey());
 					break;
 				}
@@ -159,11 +159,11 @@ final class EvictionHistory {
 	/**
 	 * Removes the sources from which nothing is missing.
 	 * @param kept the number of latest sources that stay
-	 * @param learnedBefore the time since which a source must have had no batch
+	 * @param learnedBefore the time since which a source must have had no eviction
 	 * @param onRemoved receives each source with its last number
 	 */
 	void expire(int kept, long learnedBefore, BiConsumer<Long, Long> onRemoved) {
-		for (Source source : latestFirst().skip(kept).toList()) {
+		for (SourceNumbers source : latestFirst().skip(kept).toList()) {
 			if (source.learnedAt < learnedBefore && source.missing.isEmpty()) {
 				this.sources.remove(source.id);
 				onRemoved.accept(source.id, source.settled);
@@ -171,18 +171,18 @@ final class EvictionHistory {
 		}
 	}
 
-	private Stream<Source> latestFirst() {
+	private Stream<SourceNumbers> latestFirst() {
 		return this.sources.values()
 			.stream()
-			.sorted(Comparator.comparingLong((Source source) -> source.latestTime).reversed());
+			.sorted(Comparator.comparingLong((SourceNumbers source) -> source.latestTime).reversed());
 	}
 
 	/**
-	 * Records that an event told the cluster of a batch, no earlier than the given time.
+	 * Records that an event told the cluster of an eviction, no earlier than the given time.
 	 */
-	void markReported(BatchReport batch, long time) {
-		Source source = this.sources.get(batch.source());
-		if (source != null && source.latest == batch.number()) {
+	void markReported(EvictionReport report, long time) {
+		SourceNumbers source = this.sources.get(report.source());
+		if (source != null && source.latest == report.number()) {
 			source.reportedAt = Math.max(source.reportedAt, time);
 		}
 	}
@@ -190,8 +190,8 @@ final class EvictionHistory {
 	/**
 	 * Returns the summary, without what some member has reported after the given time.
 	 */
-	List<BatchReport> summary(long unreportedSince, long now) {
-		Map<Boolean, List<Source>> byRecency = latestFirst().filter((source) -> source.latest > 0)
+	List<EvictionReport> summary(long unreportedSince, long now) {
+		Map<Boolean, List<SourceNumbers>> byRecency = latestFirst().filter((source) -> source.latest > 0)
 			.collect(Collectors.partitioningBy((source) -> now - source.learnedAt < RECENT_MILLIS));
 		return Stream
 			.concat(byRecency.getOrDefault(true, List.of()).stream(),
@@ -201,27 +201,27 @@ final class EvictionHistory {
 			.toList();
 	}
 
-	private BatchReport report(Source source, long now) {
-		return new BatchReport(this.cache, source.id, source.latest, Math.max(0, now - source.latestTime));
+	private EvictionReport report(SourceNumbers source, long now) {
+		return new EvictionReport(this.cache, source.id, source.latest, Math.max(0, now - source.latestTime));
 	}
 
 	int size() {
 		return this.sources.size();
 	}
 
-	private record Gap(long batchTime, long noticedAt) {
+	private record Gap(long evictionTime, long noticedAt) {
 	}
 
-	private static final class Source {
+	private static final class SourceNumbers {
 
 		private final long id;
 
-		/** The batches that overtook an earlier one. */
+		/** The evictions that overtook an earlier one. */
 		private final NavigableSet<Long> appliedEarly = new TreeSet<>();
 
 		private final NavigableMap<Long, Gap> missing = new TreeMap<>();
 
-		/** The number up to which all batches are applied or given up. */
+		/** The number up to which all evictions are applied or given up. */
 		private long settled;
 
 		private long latest;
@@ -232,7 +232,7 @@ final class EvictionHistory {
 
 		private long reportedAt;
 
-		Source(long id) {
+		SourceNumbers(long id) {
 			this.id = id;
 		}
 

@@ -34,7 +34,7 @@ final class EvictionInbox {
 
 	private final ClusterEventTracing tracing;
 
-	private final Map<Long, Source> sources = BoundedMap.inAccessOrder(MAX_SOURCES);
+	private final Map<Long, SourceProgress> sources = BoundedMap.inAccessOrder(MAX_SOURCES);
 
 	EvictionInbox(EvictionHistories histories, MissedEvictionDetector detector, EvictionApplier applier,
 			NodeTimer timer, ClusterEventTracing tracing) {
@@ -47,14 +47,14 @@ final class EvictionInbox {
 
 	/** Applies a batch unless it leaves a gap, and tells its sender where to continue. */
 	synchronized EvictionRequestCodec.Reply onRequest(MemberUri sender, EvictionBatch batch) {
-		Source source = this.sources.computeIfAbsent(batch.source(), (id) -> new Source());
+		SourceProgress source = this.sources.computeIfAbsent(batch.source(), (id) -> new SourceProgress());
 		if (batch.after() <= source.position && source.position < batch.last()) {
 			Map<String, ClearReason> clears = this.detector.onSkipped(batch.skipped());
 			List<Eviction> evictions = fromFirstNew(batch, source);
 			long now = this.timer.millis();
 			batch.evictions()
 				.forEach((eviction) -> this.histories
-					.settle(new BatchReport(eviction.cache(), batch.source(), eviction.number(), 0), now));
+					.settle(new EvictionReport(eviction.cache(), batch.source(), eviction.number(), 0), now));
 			source.position = batch.last();
 			applyInOrder(sender, batch, source, clears, evictions);
 		}
@@ -69,7 +69,7 @@ final class EvictionInbox {
 	synchronized void onEvent(MemberUri origin, Map<?, ?> value, Duration age, boolean canConnect) {
 		EvictionEvent event = EvictionEvent.decode(value);
 		EvictionBatch batch = event.batch();
-		Source source = event.isOrdered() ? this.sources.computeIfAbsent(batch.source(), (id) -> new Source()) : null;
+		SourceProgress source = event.isOrdered() ? this.sources.computeIfAbsent(batch.source(), (id) -> new SourceProgress()) : null;
 		List<Eviction> evictions = (source != null) ? fromFirstNew(batch, source) : batch.evictions();
 		boolean awaitsKeys = canConnect && event.isCopy();
 		Map<String, ClearReason> clears = awaitsKeys ? Map.of() : this.detector.onSkipped(batch.skipped());
@@ -88,7 +88,7 @@ final class EvictionInbox {
 	/**
 	 * Keeps the duplicates that follow a new eviction, because they have overtaken it.
 	 */
-	private List<Eviction> fromFirstNew(EvictionBatch batch, Source source) {
+	private List<Eviction> fromFirstNew(EvictionBatch batch, SourceProgress source) {
 		List<Eviction> evictions = batch.evictions();
 		int first = 0;
 		while (first < evictions.size() && (evictions.get(first).sequence() <= source.position || this.histories
@@ -98,7 +98,7 @@ final class EvictionInbox {
 		return evictions.subList(first, evictions.size());
 	}
 
-	private void applyInOrder(MemberUri sender, EvictionBatch batch, Source source, Map<String, ClearReason> clears,
+	private void applyInOrder(MemberUri sender, EvictionBatch batch, SourceProgress source, Map<String, ClearReason> clears,
 			List<Eviction> evictions) {
 		if (!evictions.isEmpty() || !clears.isEmpty()) {
 			apply(sender, batch, clears, source.early.isEmpty() ? evictions
@@ -118,7 +118,7 @@ final class EvictionInbox {
 				(removal) -> this.tracing.processBatch(EvictionEvent.NAME, sender, batch.traces(), removal));
 	}
 
-	private synchronized void stopOrdering(Source source, long sequence) {
+	private synchronized void stopOrdering(SourceProgress source, long sequence) {
 		source.advance(sequence);
 	}
 
@@ -137,7 +137,7 @@ final class EvictionInbox {
 	}
 
 	/** What has arrived from one source. */
-	private static final class Source {
+	private static final class SourceProgress {
 
 		/** The batches of events that have overtaken an earlier one, by their start. */
 		private final NavigableMap<Long, EvictionBatch> early = new TreeMap<>();

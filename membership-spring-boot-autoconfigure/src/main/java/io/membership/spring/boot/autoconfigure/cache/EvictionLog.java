@@ -162,13 +162,13 @@ final class EvictionLog {
 				traces.isEmpty() ? "" : TraceHeaders.format(traces.stream()));
 	}
 
-	private List<BatchReport> skipped(long after, int endIndex, long now) {
+	private List<EvictionReport> skipped(long after, int endIndex, long now) {
 		Map<String, Entry> latest = new TreeMap<>(this.droppedByCache);
 		this.entries.subList(indexAfter(after), endIndex).forEach((entry) -> latest.put(entry.eviction.cache(), entry));
 		return latest.values()
 			.stream()
 			.filter((entry) -> entry.eviction.sequence() > after)
-			.map((entry) -> new BatchReport(entry.eviction.cache(), this.source, entry.eviction.number(),
+			.map((entry) -> new EvictionReport(entry.eviction.cache(), this.source, entry.eviction.number(),
 					Math.max(0, now - entry.millis)))
 			.toList();
 	}

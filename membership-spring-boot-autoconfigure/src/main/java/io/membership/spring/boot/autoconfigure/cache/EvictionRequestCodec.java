@@ -36,7 +36,7 @@ final class EvictionRequestCodec {
 		out.reserve(25).put(VERSION).putLong(batch.source()).putLong(batch.after()).putLong(batch.last());
 		out.writeText(batch.traces());
 		out.reserve(4).putInt(batch.skipped().size());
-		for (BatchReport report : batch.skipped()) {
+		for (EvictionReport report : batch.skipped()) {
 			out.writeText(report.cache());
 			out.reserve(16).putLong(report.number()).putLong(report.ageMillis());
 		}
@@ -91,9 +91,9 @@ final class EvictionRequestCodec {
 		long after = readNumber();
 		long last = readNumber();
 		String traces = readText();
-		List<BatchReport> skipped = new ArrayList<>(0);
+		List<EvictionReport> skipped = new ArrayList<>(0);
 		for (int i = readCount(); i > 0; i--) {
-			skipped.add(new BatchReport(readText(), source, readNumber(), readNumber()));
+			skipped.add(new EvictionReport(readText(), source, readNumber(), readNumber()));
 		}
 		int count = readCount();
 		Assert.isTrue(count <= last - after, "The batch has too many evictions");
@@ -134,7 +134,7 @@ final class EvictionRequestCodec {
 
 	private long readNumber() {
 		long number = this.buffer.getLong();
-		Assert.isTrue(BatchReport.isInRange(number), "The number is out of range");
+		Assert.isTrue(EvictionReport.isInRange(number), "The number is out of range");
 		return number;
 	}
 
@@ -160,7 +160,7 @@ final class EvictionRequestCodec {
 			}
 			ByteBuffer in = ByteBuffer.wrap(reply);
 			Reply decoded = new Reply(in.getLong(), in.getLong());
-			return (BatchReport.isInRange(decoded.position) && BatchReport.isInRange(decoded.memberMillis)) ? decoded
+			return (EvictionReport.isInRange(decoded.position) && EvictionReport.isInRange(decoded.memberMillis)) ? decoded
 					: null;
 		}
 

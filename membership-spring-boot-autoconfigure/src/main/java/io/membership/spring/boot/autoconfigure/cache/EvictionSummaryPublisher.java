@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the latest batches that this instance knows, whenever a member may have
+ * Publishes the latest evictions that this instance knows, whenever a member may have
  * missed some. Evictions reach every member that stays connected, so that is the case
  * only after a member has joined, has returned, has dropped events itself, or has failed
  * while it was sending. A stable cluster sends nothing.
@@ -151,13 +151,13 @@ final class EvictionSummaryPublisher implements MembershipListener, InternalList
 	/** Returns whether the limit has allowed the whole summary. */
 	private boolean publishSummary(long needed) {
 		long now = this.timer.millis();
-		List<BatchReport> rest = this.histories.summary(needed, now);
+		List<EvictionReport> rest = this.histories.summary(needed, now);
 		while (!rest.isEmpty() && !CLUSTER_LIMIT.isExhausted(this.rateState.get(), this.timer.platform().nanoTime())) {
-			List<BatchReport> reports = rest.subList(0, Math.min(rest.size(), MAX_REPORTS_PER_EVENT));
-			while (reports.size() > 1 && !fits(BatchReport.summaryOf(reports))) {
+			List<EvictionReport> reports = rest.subList(0, Math.min(rest.size(), MAX_REPORTS_PER_EVENT));
+			while (reports.size() > 1 && !fits(EvictionReport.summaryOf(reports))) {
 				reports = reports.subList(0, reports.size() * 3 / 4);
 			}
-			this.node.publish(EvictionEvent.NAME, BatchReport.summaryOf(reports));
+			this.node.publish(EvictionEvent.NAME, EvictionReport.summaryOf(reports));
 			countSummary();
 			reports.forEach((report) -> this.histories.markReported(report, now));
 			rest = rest.subList(reports.size(), rest.size());

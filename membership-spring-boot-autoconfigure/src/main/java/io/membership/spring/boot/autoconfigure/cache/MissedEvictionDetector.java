@@ -82,25 +82,25 @@ final class MissedEvictionDetector extends BeforeOrAfterNodeLifecycle {
 	 * applied
 	 * @param announced the evictions whose keys the event omits
 	 */
-	boolean onEvent(Map<?, ?> event, List<BatchReport> previous, List<BatchReport> announced, Duration age) {
+	boolean onEvent(Map<?, ?> event, List<EvictionReport> previous, List<EvictionReport> announced, Duration age) {
 		long now = this.timer.millis();
 		boolean isMissing = false;
-		for (BatchReport report : previous) {
+		for (EvictionReport report : previous) {
 			isMissing |= this.histories.applyAfter(report, now);
 			this.histories.markReported(report.next(), now - age.toMillis());
 		}
-		for (BatchReport report : announced) {
+		for (EvictionReport report : announced) {
 			isMissing |= this.histories.learn(report, now);
 		}
-		for (BatchReport report : BatchReport.decode(event.get(BatchReport.SUMMARY))) {
+		for (EvictionReport report : EvictionReport.decode(event.get(EvictionReport.SUMMARY))) {
 			isMissing |= this.histories.learn(report, now);
 			this.histories.markReported(report, now - age.toMillis());
 		}
-		if (event.containsKey(BatchReport.SUMMARY) && age.compareTo(GRACE_PERIOD) < 0) {
+		if (event.containsKey(EvictionReport.SUMMARY) && age.compareTo(GRACE_PERIOD) < 0) {
 			this.summaries.countSummary();
 		}
 		// A late event may expire before it has reached all members
-		boolean isLate = age.compareTo(GRACE_PERIOD) > 0 && event.containsKey(BatchReport.PREVIOUS);
+		boolean isLate = age.compareTo(GRACE_PERIOD) > 0 && event.containsKey(EvictionReport.PREVIOUS);
 		if (isLate || event.containsKey(EvictionSummaryPublisher.REQUEST)) {
 			this.summaries.publishSoon();
 		}
@@ -111,13 +111,13 @@ final class MissedEvictionDetector extends BeforeOrAfterNodeLifecycle {
 	 * Returns the caches to clear, because the keys of the given evictions will not
 	 * arrive.
 	 */
-	Map<String, ClearReason> onSkipped(List<BatchReport> skipped) {
+	Map<String, ClearReason> onSkipped(List<EvictionReport> skipped) {
 		if (skipped.isEmpty()) {
 			return Map.of();
 		}
 		long now = this.timer.millis();
 		Map<String, ClearReason> clears = new TreeMap<>();
-		for (BatchReport report : skipped) {
+		for (EvictionReport report : skipped) {
 			ClearReason reason = (report.ageMillis() < EvictionLog.RETENTION_MILLIS) ? ClearReason.OVERFLOW
 					: ClearReason.MISSED;
 			this.histories.skip(report, now).ifPresent((time) -> decide(report.cache(), time, reason, clears));

@@ -62,9 +62,9 @@ final class NonBlockingCacheEvictor {
 
 	private final CacheMeters meters;
 
-	private final Map<EvictionTarget, Eviction> running = new HashMap<>();
+	private final Map<EvictionTarget, Removal> running = new HashMap<>();
 
-	private final Map<EvictionTarget, Eviction> overdue = new ConcurrentHashMap<>();
+	private final Map<EvictionTarget, Removal> overdue = new ConcurrentHashMap<>();
 
 	private final LogThrottle.PerKey failureErrors = LogThrottle.perKey(logger);
 
@@ -158,7 +158,7 @@ final class NonBlockingCacheEvictor {
 		}
 	}
 
-	private synchronized void markOverdue(Eviction eviction) {
+	private synchronized void markOverdue(Removal eviction) {
 		if (eviction.finished.getCount() > 0 && this.overdue.putIfAbsent(eviction.entries, eviction) == null) {
 			this.delayedExecutor.apply(SLOW_EVICTION_THRESHOLD).execute(eviction::warnIfStillBlocked);
 		}
@@ -223,7 +223,7 @@ final class NonBlockingCacheEvictor {
 
 		private final CountDownLatch finished = new CountDownLatch(1);
 
-		private @Nullable Eviction current;
+		private @Nullable Removal current;
 
 		private boolean isAbandoned;
 
@@ -248,13 +248,13 @@ final class NonBlockingCacheEvictor {
 
 		private void evict(EvictionTarget entries, Consumer<EvictionTarget> removal) {
 			NonBlockingCacheEvictor evictor = NonBlockingCacheEvictor.this;
-			Eviction eviction;
+			Removal eviction;
 			boolean isNew;
 			synchronized (evictor) {
 				EvictionTarget affected = (evictor.running.containsKey(entries)
 						|| isBelowOverdueLimit(entries.forWholeCache())) ? entries : entries.forWholeCache();
 				isNew = !evictor.running.containsKey(affected);
-				eviction = evictor.running.computeIfAbsent(affected, Eviction::new);
+				eviction = evictor.running.computeIfAbsent(affected, Removal::new);
 				eviction.pendingRemoval = removal;
 				if (evictor.overdue.containsKey(affected)) {
 					return;
@@ -283,7 +283,7 @@ final class NonBlockingCacheEvictor {
 		boolean await() {
 			boolean isInterrupted = false;
 			try {
-				Eviction previous = null;
+				Removal previous = null;
 				while (true) {
 					try {
 						if (this.finished.await(CALLER_TIMEOUT.toMillis() / 2, TimeUnit.MILLISECONDS)) {
@@ -317,7 +317,7 @@ final class NonBlockingCacheEvictor {
 	 * A running eviction. It repeats the removal if the same entries are evicted again
 	 * while it runs.
 	 */
-	private final class Eviction implements Runnable {
+	private final class Removal implements Runnable {
 
 		private final EvictionTarget entries;
 
@@ -325,7 +325,7 @@ final class NonBlockingCacheEvictor {
 
 		private @Nullable Consumer<EvictionTarget> pendingRemoval;
 
-		private Eviction(EvictionTarget entries) {
+		private Removal(EvictionTarget entries) {
 			this.entries = entries;
 		}
 

@@ -307,7 +307,7 @@ class CacheEvictionEdgeCaseTests {
 	private List<Object> publishedKeys() {
 		return this.cluster.events()
 			.stream()
-			.filter((event) -> !((Map<?, ?>) event.value()).containsKey(BatchReport.SUMMARY))
+			.filter((event) -> !((Map<?, ?>) event.value()).containsKey(EvictionReport.SUMMARY))
 			.<Object>flatMap((event) -> {
 				List<?> keys = (List<?>) ((Map<?, ?>) event.value()).get("prices");
 				return keys.isEmpty() ? Stream.of("all") : keys.stream();

@@ -88,7 +88,7 @@ class CacheEvictionReceiverTests {
 
 	@Test
 	void droppedEventCausesARequestAndASummary() {
-		this.instance.histories.settle(new BatchReport("prices", 7, 1, 0), 0);
+		this.instance.histories.settle(new EvictionReport("prices", 7, 1, 0), 0);
 		this.receiver.onEventDropped();
 		this.instance.time.pass(800);
 		assertThat(this.node.events).flatMap((event) -> List.<Object>copyOf(event.keySet()))

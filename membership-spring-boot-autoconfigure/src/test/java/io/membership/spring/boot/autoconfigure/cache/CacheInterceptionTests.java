@@ -51,7 +51,7 @@ class CacheInterceptionTests {
 	void addBeans() {
 		CacheMeters meters = new CacheMeters(this.beans);
 		CacheEvictionCoordinator coordinator = new CacheEvictionCoordinator(
-				mock(CacheEvictionPublisher.class, withSettings().stubOnly().defaultAnswer(this::send)),
+				mock(EvictionSink.class, withSettings().stubOnly().defaultAnswer(this::send)),
 				new NonBlockingCacheEvictor((delay) -> Runnable::run, new ClusterEventTracing(this.beans), meters),
 				new RecentEvictions(() -> 0), meters, this.context);
 		this.context.refresh();

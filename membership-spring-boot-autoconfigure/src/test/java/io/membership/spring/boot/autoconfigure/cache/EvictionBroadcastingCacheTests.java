@@ -42,7 +42,7 @@ class EvictionBroadcastingCacheTests {
 
 	private static final int KEY = 1;
 
-	private final CacheEvictionPublisher publisher = mock(CacheEvictionPublisher.class);
+	private final EvictionSink publisher = mock(EvictionSink.class);
 
 	private final AtomicLong millis = new AtomicLong();
 

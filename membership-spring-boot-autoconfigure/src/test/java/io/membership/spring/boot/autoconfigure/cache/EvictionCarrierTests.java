@@ -63,7 +63,7 @@ class EvictionCarrierTests {
 	@Test
 	void ownEvictionIsPartOfTheSummaryAndIsNotMissing() {
 		evict();
-		BatchReport report = new BatchReport("prices", confirm().source(), 1, 0);
+		EvictionReport report = new EvictionReport("prices", confirm().source(), 1, 0);
 		assertThat(this.histories.summary(0, 0)).containsExactly(report);
 		assertThat(this.histories.learn(report, 0)).isFalse();
 	}
@@ -174,7 +174,7 @@ class EvictionCarrierTests {
 		IntStream.range(0, 256).forEach((i) -> this.publisher.add("offers", large));
 		this.node.isRunning = true;
 		this.time.pass(100);
-		assertThat(this.histories.summary(100, 100)).map(BatchReport::cache).contains("prices");
+		assertThat(this.histories.summary(100, 100)).map(EvictionReport::cache).contains("prices");
 	}
 
 	@Test

@@ -306,7 +306,7 @@ class EvictionEventPublisherTests {
 	}
 
 	private Stream<String> clearedCaches() {
-		return batches().flatMap((batch) -> batch.skipped().stream()).map(BatchReport::cache);
+		return batches().flatMap((batch) -> batch.skipped().stream()).map(EvictionReport::cache);
 	}
 
 }

@@ -35,8 +35,8 @@ class EvictionEventTests {
 		this.source.evict("prices", 1, 2, 3);
 		Map<String, Object> event = this.source.event(1, 3, Set.of("prices"), false);
 		assertThat(event).containsEntry("prices", List.of());
-		assertThat(BatchReport.decode(event.get(BatchReport.PREVIOUS)))
-			.containsExactly(new BatchReport("prices", 7, 2, 1L << 45));
+		assertThat(EvictionReport.decode(event.get(EvictionReport.PREVIOUS)))
+			.containsExactly(new EvictionReport("prices", 7, 2, 1L << 45));
 	}
 
 	@Test
@@ -45,7 +45,7 @@ class EvictionEventTests {
 		this.source.evict("prices", 1, 2);
 		EvictionEvent event = EvictionEvent.decode(this.source.event(1, 3, Set.of("prices"), false));
 		assertThat(event.batch().evictions()).containsExactly(new Eviction(3, "offers", 1, "i1"));
-		assertThat(event.previous()).containsExactly(new BatchReport("offers", 7, 0, 0));
+		assertThat(event.previous()).containsExactly(new EvictionReport("offers", 7, 0, 0));
 	}
 
 	@ParameterizedTest
@@ -58,7 +58,7 @@ class EvictionEventTests {
 		EvictionEvent event = EvictionEvent.decode(value);
 		assertThat(event.isOrdered()).isEqualTo(event.isCopy()).isEqualTo(isOrdered);
 		assertThat(event.batch().evictions()).map(Eviction::key).containsExactly("i1");
-		assertThat(event.previous()).containsExactly(new BatchReport("prices", 7, 0, 0));
+		assertThat(event.previous()).containsExactly(new EvictionReport("prices", 7, 0, 0));
 	}
 
 	@Test

@@ -70,7 +70,7 @@ class EvictionFormatTests {
 		EvictionBatch batch = EvictionEvent
 			.decode(EvictionEvent.encode(7, this.log.entriesAfter(0), Set.of("prices"), true, 0))
 			.batch();
-		assertThat(batch.skipped()).containsExactly(new BatchReport("prices", 7, 2, 0));
+		assertThat(batch.skipped()).containsExactly(new EvictionReport("prices", 7, 2, 0));
 		assertThat(batch.evictions()).extracting(Eviction::cache).containsExactly("offers");
 	}
 
@@ -90,7 +90,7 @@ class EvictionFormatTests {
 		append("prices", "i1", 0);
 		append("offers", "i1", 1);
 		assertThat(this.log.expire(EvictionLog.RETENTION_MILLIS)).isTrue();
-		assertThat(this.log.batchAfter(0, 0, 5).skipped()).containsExactly(new BatchReport("prices", 7, 1, 5));
+		assertThat(this.log.batchAfter(0, 0, 5).skipped()).containsExactly(new EvictionReport("prices", 7, 1, 5));
 		assertThat(this.log.batchAfter(1, 0, 5).skipped()).isEmpty();
 		String large = "s".repeat(EvictionLog.MAX_SIZE / 256 - 8);
 		IntStream.range(0, 256).forEach((i) -> append("users", large, 1));

@@ -78,14 +78,14 @@ class EvictionHistoriesTests {
 
 	@Test
 	void skippedEvictionIsReportedOnceWithItsTime() {
-		assertThat(this.histories.skip(new BatchReport("prices", 7, 2, 300), 1000)).hasValue(700);
-		assertThat(this.histories.skip(new BatchReport("prices", 7, 2, 300), 1000)).isEmpty();
+		assertThat(this.histories.skip(new EvictionReport("prices", 7, 2, 300), 1000)).hasValue(700);
+		assertThat(this.histories.skip(new EvictionReport("prices", 7, 2, 300), 1000)).isEmpty();
 		assertThat(this.histories.isApplied("prices", 7, 1)).isTrue();
 	}
 
 	@Test
 	void skippedEvictionThatHasArrivedStillRevealsAnEarlierGap() {
-		this.histories.applyAfter(new BatchReport("prices", 7, 1, 300), 1000);
+		this.histories.applyAfter(new EvictionReport("prices", 7, 1, 300), 1000);
 		assertThat(this.histories.skip(report("prices", 7, 2), 2000)).hasValue(700);
 	}
 
@@ -122,16 +122,16 @@ class EvictionHistoriesTests {
 
 	@Test
 	void latestTimeOfACacheIsThatOfAnySource() {
-		this.histories.settle(new BatchReport("prices", 7, 1, 100), 1000);
-		this.histories.settle(new BatchReport("prices", 8, 1, 500), 1000);
+		this.histories.settle(new EvictionReport("prices", 7, 1, 100), 1000);
+		this.histories.settle(new EvictionReport("prices", 8, 1, 500), 1000);
 		assertThat(this.histories.latestTimeOf("prices")).hasValue(900);
 		assertThat(this.histories.latestTimeOf("offers")).isEmpty();
 	}
 
 	@Test
 	void summaryBeginsWithTheLatestEvictionOfEachCache() {
-		List<BatchReport> reports = List.of(new BatchReport("prices", 1, 1, 10), new BatchReport("offers", 1, 1, 30),
-				new BatchReport("users", 1, 1, 40), new BatchReport("prices", 2, 1, 20));
+		List<EvictionReport> reports = List.of(new EvictionReport("prices", 1, 1, 10), new EvictionReport("offers", 1, 1, 30),
+				new EvictionReport("users", 1, 1, 40), new EvictionReport("prices", 2, 1, 20));
 		reports.forEach((report) -> this.histories.settle(report, 1000));
 		assertThat(this.histories.summary(1000, 1000)).isEqualTo(reports);
 	}
@@ -140,7 +140,7 @@ class EvictionHistoriesTests {
 	@CsvSource({ "120999, 20", "121000, 16" })
 	void summaryHasAllSourcesForTwoMinutesAfterTheirEvictionsBecameKnown(long now, int size) {
 		LongStream.range(0, 20)
-			.forEach((source) -> this.histories.settle(new BatchReport("prices", source, 1, 1000), 1000));
+			.forEach((source) -> this.histories.settle(new EvictionReport("prices", source, 1, 1000), 1000));
 		assertThat(this.histories.summary(now, now)).hasSize(size);
 	}
 
@@ -178,8 +178,8 @@ class EvictionHistoriesTests {
 			.forEach((source) -> this.histories.settle(report("prices", source, 1), now));
 	}
 
-	private static BatchReport report(String cache, long source, long number) {
-		return new BatchReport(cache, source, number, 0);
+	private static EvictionReport report(String cache, long source, long number) {
+		return new EvictionReport(cache, source, number, 0);
 	}
 
 }

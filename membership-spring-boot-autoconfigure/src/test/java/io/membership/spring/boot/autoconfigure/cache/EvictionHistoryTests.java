@@ -59,11 +59,11 @@ class EvictionHistoryTests {
 		EvictionHistories histories = new EvictionHistories(0);
 		for (int source = 0; source < 20; source++) {
 			for (int cache = 0; cache < 4000; cache++) {
-				histories.settle(new BatchReport("cache" + cache, source, 1, 0), source);
+				histories.settle(new EvictionReport("cache" + cache, source, 1, 0), source);
 			}
 			assertThat(histories.size()).isLessThanOrEqualTo(EvictionHistories.MAX_PAIRS);
 		}
-		assertThat(histories.summary(20, 20).subList(0, 4000)).extracting(BatchReport::source).containsOnly(19L);
+		assertThat(histories.summary(20, 20).subList(0, 4000)).extracting(EvictionReport::source).containsOnly(19L);
 	}
 
 	@Test
@@ -118,8 +118,8 @@ class EvictionHistoryTests {
 		assertThat(this.history.learn(batch(1, 8, 0), 0)).isTrue();
 	}
 
-	private static BatchReport batch(long source, long number, long age) {
-		return new BatchReport("prices", source, number, age);
+	private static EvictionReport batch(long source, long number, long age) {
+		return new EvictionReport("prices", source, number, age);
 	}
 
 }

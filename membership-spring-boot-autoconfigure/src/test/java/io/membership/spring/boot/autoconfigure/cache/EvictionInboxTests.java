@@ -259,7 +259,7 @@ class EvictionInboxTests {
 
 	@Test
 	void cacheOfAChildContextIsClearedIfItWasEvictedWhileThatContextStarted() {
-		this.instance.histories.settle(new BatchReport("prices", 7, 1, 0), 0);
+		this.instance.histories.settle(new EvictionReport("prices", 7, 1, 0), 0);
 		this.instance.inbox.onCachesAdded(Set.of("prices", "offers"));
 		assertThat(this.removals).containsExactly("prices/*");
 	}
@@ -294,7 +294,7 @@ class EvictionInboxTests {
 	}
 
 	private void missEvictionFrom(String cache) {
-		this.instance.receive(BatchReport.summaryOf(List.of(new BatchReport(cache, 99, 1, 0))));
+		this.instance.receive(EvictionReport.summaryOf(List.of(new EvictionReport(cache, 99, 1, 0))));
 		this.instance.time.pass(2000);
 	}
 

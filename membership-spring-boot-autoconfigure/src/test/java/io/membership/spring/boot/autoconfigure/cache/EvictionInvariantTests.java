@@ -39,7 +39,7 @@ class EvictionInvariantTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void numberThatIsNeitherAppliedNorClearedIsOlderThanAllEntriesOfItsCache(boolean isOlder) {
-		this.instance.receive(BatchReport.summaryOf(List.of(new BatchReport("prices", 7, 1, isOlder ? 1 : 0))));
+		this.instance.receive(EvictionReport.summaryOf(List.of(new EvictionReport("prices", 7, 1, isOlder ? 1 : 0))));
 		this.instance.time.pass(2000);
 		assertThat(this.instance.entries("prices")).hasSize(isOlder ? 4 : 0);
 	}

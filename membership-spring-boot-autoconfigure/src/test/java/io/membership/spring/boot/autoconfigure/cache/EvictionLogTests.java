@@ -80,7 +80,7 @@ class EvictionLogTests {
 			EvictionBatch batch = this.log.batchAfter(0, 0, 50);
 			assertThat(batch.evictions().get(0).sequence()).isEqualTo(dropped + 1);
 			assertThat(batch.last()).isEqualTo(40);
-			assertThat(batch.skipped()).containsExactly(new BatchReport("prices", 7, dropped, 50 - dropped));
+			assertThat(batch.skipped()).containsExactly(new EvictionReport("prices", 7, dropped, 50 - dropped));
 			assertThat(this.log.entriesAfter(38)).map(EvictionLog.Entry::millis).containsExactly(39L, 40L);
 			assertThat(LongStream.of(0, 35, 99).map(this.log::lastBefore)).containsExactly(dropped, 34L, 40L);
 		}
@@ -126,7 +126,7 @@ class EvictionLogTests {
 		append("prices", 4);
 		this.log.expire(30_002);
 		assertThat(this.log.batchAfter(1, 4, 10)).isEqualTo(new EvictionBatch(7, 1, 5,
-				List.of(new BatchReport("offers", 7, 1, 9), new BatchReport("prices", 7, 2, 7)),
+				List.of(new EvictionReport("offers", 7, 1, 9), new EvictionReport("prices", 7, 2, 7)),
 				List.of(new Eviction(5, "prices", 3, "i1")), ""));
 	}
 

@@ -26,7 +26,7 @@ class EvictionRequestCodecTests {
 	@Test
 	void requestOfAnySizeAndAlphabetIsRestored() {
 		for (int length = 0; length < 400; length++) {
-			EvictionBatch batch = new EvictionBatch(-7, 3, 6, List.of(new BatchReport("цены", -7, TOO_LARGE - 1, 9)),
+			EvictionBatch batch = new EvictionBatch(-7, 3, 6, List.of(new EvictionReport("цены", -7, TOO_LARGE - 1, 9)),
 					List.of(new Eviction(5, "цены", 2, "s" + "ü".repeat(length)),
 							new Eviction(6, "offers", 1, List.of())),
 					"t".repeat(length));

@@ -124,7 +124,7 @@ class EvictionSenderTests {
 		pass(300);
 		this.members.take("a").reply(0, 3000);
 		RecordingTopic.Request request = this.members.take("a");
-		assertThat(request.batch().skipped()).containsExactly(new BatchReport("prices", 7, 1, 4301));
+		assertThat(request.batch().skipped()).containsExactly(new EvictionReport("prices", 7, 1, 4301));
 		assertThat(request.sequences()).containsExactly(2L);
 	}
 
@@ -138,7 +138,7 @@ class EvictionSenderTests {
 		assertThat(this.members.requests).isEmpty();
 		evict(1);
 		this.members.take("a").reply(0);
-		assertThat(this.members.take("a").batch().skipped()).containsExactly(new BatchReport("prices", 7, 2, 30_000));
+		assertThat(this.members.take("a").batch().skipped()).containsExactly(new EvictionReport("prices", 7, 2, 30_000));
 	}
 
 	@Test

@@ -89,12 +89,12 @@ class EvictionSummaryPublisherTests {
 	void summaryOmitsWhatAnotherInstanceHasReportedSinceItWasLastNeeded() {
 		know(2);
 		this.publisher.publishSoon();
-		this.histories.markReported(new BatchReport("prices", 0, 1, 0), 50);
+		this.histories.markReported(new EvictionReport("prices", 0, 1, 0), 50);
 		this.time.pass(100);
 		this.publisher.publishSoon();
-		this.histories.markReported(new BatchReport("prices", 1, 1, 0), 150);
+		this.histories.markReported(new EvictionReport("prices", 1, 1, 0), 150);
 		this.time.pass(800);
-		assertThat(this.node.summaries()).map(BatchReport::source).containsExactly(0L);
+		assertThat(this.node.summaries()).map(EvictionReport::source).containsExactly(0L);
 	}
 
 	@Test
@@ -138,7 +138,7 @@ class EvictionSummaryPublisherTests {
 		this.publisher.publishNow();
 		assertThat(this.node.summaries()).hasSize(8 * 64);
 		this.time.pass(5000);
-		assertThat(this.node.summaries()).map(BatchReport::source).hasSize(600).doesNotHaveDuplicates();
+		assertThat(this.node.summaries()).map(EvictionReport::source).hasSize(600).doesNotHaveDuplicates();
 	}
 
 	@ParameterizedTest
@@ -146,7 +146,7 @@ class EvictionSummaryPublisherTests {
 	void summaryThatExceedsAPacketIsSplit(int reportsPerPacket) {
 		know(4);
 		this.node.fitsInPacket = (
-				event) -> BatchReport.decode(event.get(BatchReport.SUMMARY)).size() <= reportsPerPacket;
+				event) -> EvictionReport.decode(event.get(EvictionReport.SUMMARY)).size() <= reportsPerPacket;
 		this.publisher.publishSoon();
 		this.time.pass(800);
 		assertThat(this.node.summaries()).hasSize(4);
@@ -163,7 +163,7 @@ class EvictionSummaryPublisherTests {
 
 	private void know(int sources) {
 		LongStream.range(0, sources)
-			.forEach((source) -> this.histories.settle(new BatchReport("prices", source, 1, 0), 0));
+			.forEach((source) -> this.histories.settle(new EvictionReport("prices", source, 1, 0), 0));
 	}
 
 }

@@ -144,21 +144,21 @@ class MissedEvictionDetectorTests {
 	void skippedEvictionClearsAtOnceAndIsAnOverflowUnlessItHasExpired(long age, ClearReason reason) {
 		joinAndFill();
 		this.time.pass(60_000);
-		assertThat(this.detector.onSkipped(List.of(new BatchReport("prices", 7, 1, age))))
+		assertThat(this.detector.onSkipped(List.of(new EvictionReport("prices", 7, 1, age))))
 			.isEqualTo(Map.of("prices", reason));
 	}
 
 	@Test
 	void skippedEvictionFromBeforeTheStartClearsNothing() {
 		joinAndFill();
-		assertThat(this.detector.onSkipped(List.of(new BatchReport("prices", 7, 1, 1)))).isEmpty();
+		assertThat(this.detector.onSkipped(List.of(new EvictionReport("prices", 7, 1, 1)))).isEmpty();
 	}
 
 	@Test
 	void addedCacheIsClearedOnlyIfItIsUsedAndWasEvicted() {
 		joinAndFill();
 		List.of("prices", "tenant-north")
-			.forEach((cache) -> this.instance.histories.settle(new BatchReport(cache, 7, 1, 0), 0));
+			.forEach((cache) -> this.instance.histories.settle(new EvictionReport(cache, 7, 1, 0), 0));
 		assertThat(this.detector.onCachesAdded(Set.of("prices", "offers", "tenant-north")))
 			.isEqualTo(Map.of("prices", ClearReason.STARTUP));
 	}
@@ -194,14 +194,14 @@ class MissedEvictionDetectorTests {
 	@Test
 	void missingEvictionIsNoticedWhereverAnEventReportsIt() {
 		for (int kind = 0; kind < 3; kind++) {
-			List<BatchReport> reports = List.of(new BatchReport("prices", kind, 1, 0),
-					new BatchReport("offers", kind, 0, 0));
-			assertThat(this.detector.onEvent((kind == 0) ? BatchReport.summaryOf(reports) : Map.of(),
+			List<EvictionReport> reports = List.of(new EvictionReport("prices", kind, 1, 0),
+					new EvictionReport("offers", kind, 0, 0));
+			assertThat(this.detector.onEvent((kind == 0) ? EvictionReport.summaryOf(reports) : Map.of(),
 					(kind == 1) ? reports : List.of(), (kind == 2) ? reports : List.of(), Duration.ZERO))
 				.isTrue();
 		}
 		assertThat(
-				this.detector.onEvent(Map.of(), List.of(new BatchReport("prices", 9, 0, 0)), List.of(), Duration.ZERO))
+				this.detector.onEvent(Map.of(), List.of(new EvictionReport("prices", 9, 0, 0)), List.of(), Duration.ZERO))
 			.isFalse();
 	}
 
@@ -209,8 +209,8 @@ class MissedEvictionDetectorTests {
 	@ValueSource(booleans = { true, false })
 	void evictionInAnEventCountsAsReportedSinceThatEventWasPublished(boolean isSummary) {
 		this.time.pass(1000);
-		this.detector.onEvent(isSummary ? BatchReport.summaryOf(List.of(new BatchReport("prices", 7, 1, 0))) : Map.of(),
-				isSummary ? List.of() : List.of(new BatchReport("prices", 7, 0, 0)), List.of(), Duration.ofMillis(400));
+		this.detector.onEvent(isSummary ? EvictionReport.summaryOf(List.of(new EvictionReport("prices", 7, 1, 0))) : Map.of(),
+				isSummary ? List.of() : List.of(new EvictionReport("prices", 7, 0, 0)), List.of(), Duration.ofMillis(400));
 		assertThat(this.instance.histories.summary(599, 1000)).isEmpty();
 		assertThat(this.instance.histories.summary(600, 1000)).hasSize(1);
 	}
@@ -219,7 +219,7 @@ class MissedEvictionDetectorTests {
 	@CsvSource({ "membership.previous, 2000, 0", "membership.previous, 2001, 1", "membership.summary, 2001, 0",
 			"membership.summary-request, 0, 1" })
 	void onlyARequestOrALateEvictionCausesASummary(String key, long age, int summaries) {
-		this.instance.histories.settle(new BatchReport("prices", 7, 1, 0), 0);
+		this.instance.histories.settle(new EvictionReport("prices", 7, 1, 0), 0);
 		this.detector.onEvent(Map.of(key, 1L), List.of(), List.of(), Duration.ofMillis(age));
 		this.time.pass(800);
 		assertThat(this.instance.node.summaries()).hasSize(summaries);
@@ -228,7 +228,7 @@ class MissedEvictionDetectorTests {
 	@ParameterizedTest
 	@CsvSource({ "membership.summary, 1999, 0", "membership.summary, 2000, 1", "membership.previous, 0, 1" })
 	void onlyRecentSummariesOfOtherInstancesUseUpTheRateOfSummaries(String key, long age, int summaries) {
-		this.instance.histories.settle(new BatchReport("prices", 7, 1, 0), 0);
+		this.instance.histories.settle(new EvictionReport("prices", 7, 1, 0), 0);
 		for (int i = 0; i < 8; i++) {
 			this.detector.onEvent(Map.of(key, 1L), List.of(), List.of(), Duration.ofMillis(age));
 		}
@@ -250,8 +250,8 @@ class MissedEvictionDetectorTests {
 
 	private void report(String cache, long evictedAt) {
 		this.detector.onEvent(
-				BatchReport
-					.summaryOf(List.of(new BatchReport(cache, ++this.sources, 1, this.time.millis() - evictedAt))),
+				EvictionReport
+					.summaryOf(List.of(new EvictionReport(cache, ++this.sources, 1, this.time.millis() - evictedAt))),
 				List.of(), List.of(), Duration.ZERO);
 	}
 

@@ -83,9 +83,9 @@ final class RecordingNode {
 	}
 
 	/** Returns the reports of all published summaries. */
-	List<BatchReport> summaries() {
+	List<EvictionReport> summaries() {
 		return this.events.stream()
-			.flatMap((event) -> BatchReport.decode(event.get(BatchReport.SUMMARY)).stream())
+			.flatMap((event) -> EvictionReport.decode(event.get(EvictionReport.SUMMARY)).stream())
 			.toList();
 	}
 

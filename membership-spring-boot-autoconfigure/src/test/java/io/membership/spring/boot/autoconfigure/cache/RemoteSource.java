@@ -62,7 +62,7 @@ final class RemoteSource {
 
 	/** Returns the summary with the latest eviction of each cache. */
 	Map<String, Object> summary() {
-		return BatchReport.summaryOf(requestWithoutKeysUntil(this.entries.size()).skipped());
+		return EvictionReport.summaryOf(requestWithoutKeysUntil(this.entries.size()).skipped());
 	}
 
 }

@@ -9,19 +9,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States that a source has published a numbered batch of evictions from a cache. A source
- * is one start of an instance. Only a batch of release {@code f6d0a6e1} has more than one
- * eviction. See "Cache evictions" in docs/maintainers/wire-protocol.md.
+ * States that a source has published a numbered eviction from a cache. A source is one
+ * start of an instance. In release {@code f6d0a6e1}, one number can stand for several
+ * keys.
  *
- * @param number the batch's number, from 1 for each source and cache, or 0 for none
- * @param ageMillis a lower bound of the batch's age
+ * @param number the eviction's number, from 1 for each source and cache, or 0 for none
+ * @param ageMillis a lower bound of the eviction's age
  */
-record BatchReport(String cache, long source, long number, long ageMillis) {
+record EvictionReport(String cache, long source, long number, long ageMillis) {
 
-	/** The key under which an eviction event reports the batches that precede its own. */
+	/** The key under which an eviction event reports the evictions that precede its own. */
 	static final String PREVIOUS = "membership.previous";
 
-	/** The key under which an event reports the latest batches that its sender knows. */
+	/** The key under which an event reports the latest evictions that its sender knows. */
 	static final String SUMMARY = "membership.summary";
 
 	private static final Long VERSION = 1L;
@@ -33,15 +33,15 @@ record BatchReport(String cache, long source, long number, long ageMillis) {
 		return value >= 0 && value < MAX_VALUE;
 	}
 
-	BatchReport next() {
-		return new BatchReport(this.cache, this.source, this.number + 1, 0);
+	EvictionReport next() {
+		return new EvictionReport(this.cache, this.source, this.number + 1, 0);
 	}
 
-	static Map<String, Object> summaryOf(Collection<BatchReport> reports) {
+	static Map<String, Object> summaryOf(Collection<EvictionReport> reports) {
 		return Map.of(SUMMARY, encode(reports));
 	}
 
-	static List<Object> encode(Collection<BatchReport> reports) {
+	static List<Object> encode(Collection<EvictionReport> reports) {
 		Map<String, List<Long>> byCache = new TreeMap<>();
 		reports.forEach((report) -> byCache.computeIfAbsent(report.cache, (name) -> new ArrayList<>())
 			.addAll(List.of(report.source, report.number, report.ageMillis)));
@@ -49,8 +49,8 @@ record BatchReport(String cache, long source, long number, long ageMillis) {
 	}
 
 	/** Skips what is malformed or has another version. */
-	static List<BatchReport> decode(@Nullable Object value) {
-		List<BatchReport> reports = new ArrayList<>();
+	static List<EvictionReport> decode(@Nullable Object value) {
+		List<EvictionReport> reports = new ArrayList<>();
 		if (value instanceof List<?> pair && pair.size() >= 2 && VERSION.equals(pair.get(0))
 				&& pair.get(1) instanceof Map<?, ?> byCache) {
 			byCache.forEach((name, triples) -> {
@@ -62,11 +62,11 @@ record BatchReport(String cache, long source, long number, long ageMillis) {
 		return reports;
 	}
 
-	private static void decode(String cache, List<?> numbers, List<BatchReport> reports) {
+	private static void decode(String cache, List<?> numbers, List<EvictionReport> reports) {
 		for (int i = 0; i + 2 < numbers.size(); i += 3) {
 			if (numbers.get(i) instanceof Long source && numbers.get(i + 1) instanceof Long number
 					&& numbers.get(i + 2) instanceof Long age && isInRange(number) && isInRange(age)) {
-				reports.add(new BatchReport(cache, source, number, age));
+				reports.add(new EvictionReport(cache, source, number, age));
 			}
 		}
 	}
