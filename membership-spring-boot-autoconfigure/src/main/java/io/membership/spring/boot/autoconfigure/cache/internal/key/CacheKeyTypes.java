@@ -1,0 +1,142 @@
+package io.membership.spring.boot.autoconfigure.cache.internal.key;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.membership.support.BoundedMap;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The enums, records and classes that this instance has used in the keys of one cache.
+ * Only these are instantiated for another instance's eviction, and no class is ever
+ * loaded by name. Thread-safe.
+ */
+public final class CacheKeyTypes {
+
+	private final Map<String, Class<?>> byName = new ConcurrentHashMap<>(0);
+
+	/** The names that belong to the classes of several class loaders. */
+	private final Set<String> ambiguous = ConcurrentHashMap.newKeySet(0);
+
+	/** Whether each unused class exists. Guarded by this object. */
+	private final Map<String, Boolean> presence = new BoundedMap<>(64);
+
+	private final Runnable rejectRunningLoads;
+
+	private boolean hasSkippedEviction;
+
+	/**
+	 * Creates an empty set of types.
+	 * @param rejectRunningLoads runs at the first use of a class that an earlier eviction
+	 * may have named
+	 */
+	public CacheKeyTypes(Runnable rejectRunningLoads) {
+		this.rejectRunningLoads = rejectRunningLoads;
+	}
+
+	/**
+	 * Records the types in a key. Even a hit counts, because a cache may have a loader.
+	 */
+	public void onUse(Object key) {
+		try {
+			add(key, 1);
+		}
+		catch (RuntimeException ex) {
+			// A key whose parts cannot be read cannot be encoded either
+		}
+	}
+
+	private void add(@Nullable Object key, int depth) {
+		if (key == null || key instanceof String || key instanceof Number || depth > CacheKeyCodec.MAX_DEPTH) {
+			return;
+		}
+		if (key instanceof Enum<?> constant) {
+			add(constant.getDeclaringClass());
+		}
+		else if (key instanceof Class<?> type) {
+			add(type);
+		}
+		else {
+			addParts(key, depth);
+		}
+	}
+
+	private void addParts(Object key, int depth) {
+		CompositeKey composite = CompositeKey.of(key);
+		if (composite == CompositeKey.RECORD) {
+			add(key.getClass());
+		}
+		if (composite != null) {
+			for (Object part : composite.partsOf(key)) {
+				add(part, depth + 1);
+			}
+		}
+	}
+
+	private void add(Class<?> type) {
+		if (this.byName.get(type.getName()) != type) {
+			addNew(type);
+		}
+	}
+
+	private synchronized void addNew(Class<?> type) {
+		Class<?> known = this.byName.get(type.getName());
+		if (known == null) {
+			if (this.hasSkippedEviction) {
+				this.rejectRunningLoads.run();
+			}
+			this.byName.put(type.getName(), type);
+		}
+		else if (known != type) {
+			this.ambiguous.add(type.getName());
+		}
+	}
+
+	/**
+	 * Decodes another instance's key.
+	 * @return the key, or {@code null} if this instance has used no key with its types
+	 * @throws RuntimeException if the key cannot be decoded
+	 */
+	public @Nullable Object decode(Object encoded) {
+		try {
+			return CacheKeyCodec.decode(encoded, this::find);
+		}
+		catch (UnusedTypeException ex) {
+			return null;
+		}
+	}
+
+	private synchronized Class<?> find(String name) {
+		Assert.state(!this.ambiguous.contains(name), "Several classes have the name of the key's type");
+		Class<?> type = this.byName.get(name);
+		if (type == null) {
+			// Another version of the application may have given the same key another
+			// class
+			Assert.state(isOnClassPath(name), "This application does not have the key's type");
+			this.hasSkippedEviction = true;
+			throw new UnusedTypeException();
+		}
+		return type;
+	}
+
+	/** Looks for the class file, without loading the class. */
+	private boolean isOnClassPath(String name) {
+		ClassLoader loader = ClassUtils.getDefaultClassLoader();
+		return this.presence.computeIfAbsent(name,
+				(any) -> loader != null && loader.getResource(name.replace('.', '/') + ".class") != null);
+	}
+
+	@SuppressWarnings("serial") // Never serialized
+	private static final class UnusedTypeException extends RuntimeException {
+
+		UnusedTypeException() {
+			super(null, null, false, false);
+		}
+
+	}
+
+}

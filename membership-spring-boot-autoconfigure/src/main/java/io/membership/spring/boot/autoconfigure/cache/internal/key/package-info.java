@@ -1,0 +1,7 @@
+/**
+ * Encodes cache keys, and tracks which classes they contain.
+ */
+@NullMarked
+package io.membership.spring.boot.autoconfigure.cache.internal.key;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,31 @@
+package io.membership.spring.boot.autoconfigure.cache.internal.local;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.membership.spring.boot.autoconfigure.cache.internal.key.CacheKeyTypes;
+
+import org.springframework.cache.Cache;
+
+/**
+ * What this instance knows about the caches of all managers that have one name.
+ *
+ * @param isNativeCacheObtained whether the application has obtained the native cache
+ */
+public record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
+		AtomicBoolean isNativeCacheObtained) {
+
+	public static ClusteredCache create(RecentEvictions recent) {
+		CacheLoadTracker loads = new CacheLoadTracker(recent);
+		return new ClusteredCache(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new HandedOutCaches(),
+				new AtomicBoolean());
+	}
+
+	/**
+	 * Returns whether a removal may have to wait for a loader, or for another process.
+	 */
+	boolean mayBlock(Cache cache) {
+		return this.loads.hasRunLoader() || this.isNativeCacheObtained.get()
+				|| !CacheInspector.isPlainLocalCache(cache);
+	}
+
+}

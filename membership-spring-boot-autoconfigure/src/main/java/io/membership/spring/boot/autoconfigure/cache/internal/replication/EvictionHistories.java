@@ -1,0 +1,207 @@
+package io.membership.spring.boot.autoconfigure.cache.internal.replication;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import io.membership.packet.Hash64;
+import io.membership.support.BoundedMap;
+
+/**
+ * Holds the {@link EvictionHistory} of each cache, and bounds their total size. That
+ * includes caches that this instance does not have, because a manager may create them
+ * later. All times are milliseconds on this host's monotonic clock. Thread-safe.
+ */
+public final class EvictionHistories {
+
+	/** How long a source is kept in a cache's history beside the latest ones. */
+	static final long EXPIRY_MILLIS = 600_000;
+
+	/** The number of pairs of a cache and a source that remain after an expiry. */
+	static final int MAX_KEPT = 32_768;
+
+	/** The number of pairs at which sources expire regardless of their age. */
+	static final int MAX_PAIRS = 2 * MAX_KEPT;
+
+	private final Map<String, EvictionHistory> byCache = new HashMap<>();
+
+	private final Set<String> incomplete = new TreeSet<>();
+
+	/**
+	 * The last number of each expired pair, by its hash. Another member may still report
+	 * it, and its source may continue.
+	 */
+	private final Map<Long, Long> expired = new BoundedMap<>(MAX_KEPT);
+
+	private final long startMillis;
+
+	private long expiredAt;
+
+	private int pairs;
+
+	public EvictionHistories(long startMillis) {
+		this.startMillis = startMillis;
+		this.expiredAt = startMillis;
+	}
+
+	/**
+	 * Records that an eviction exists, and returns whether it has just turned out
+	 * missing.
+	 */
+	synchronized boolean learn(EvictionReport report, long now) {
+		return !isExpired(report.cache(), report.source(), report.number())
+				&& noteMissing(report, open(report, now).learn(report, now));
+	}
+
+	/**
+	 * Records that this instance applies the eviction after the given one, and returns
+	 * whether the given one has just turned out missing.
+	 */
+	synchronized boolean applyAfter(EvictionReport previous, long now) {
+		return noteMissing(previous, open(previous, now).applyAfter(previous, now));
+	}
+
+	private boolean noteMissing(EvictionReport report, boolean isMissing) {
+		if (isMissing) {
+			this.incomplete.add(report.cache());
+		}
+		return isMissing;
+	}
+
+	/** Records that this instance has made or applied an eviction and all before it. */
+	synchronized void settle(EvictionReport report, long now) {
+		open(report, now).settle(report, now);
+	}
+
+	/**
+	 * Stops expecting an eviction and all before it.
+	 * @return the time of the latest of them that was not applied
+	 */
+	synchronized OptionalLong skip(EvictionReport report, long now) {
+		return isExpired(report.cache(), report.source(), report.number()) ? OptionalLong.empty()
+				: open(report, now).skip(report, now);
+	}
+
+	synchronized boolean isApplied(String cache, long source, long number) {
+		EvictionHistory history = this.byCache.get(cache);
+		return (history != null && history.isApplied(source, number)) || isExpired(cache, source, number);
+	}
+
+	private boolean isExpired(String cache, long source, long number) {
+		return !this.expired.isEmpty() && number <= this.expired.getOrDefault(hashOf(cache, source), -1L);
+	}
+
+	private static long hashOf(String cache, long source) {
+		return Hash64.fold(Hash64.of(cache), source);
+	}
+
+	private EvictionHistory open(EvictionReport report, long now) {
+		EvictionHistory history = this.byCache.get(report.cache());
+		if (history != null && history.contains(report.source())) {
+			return history;
+		}
+		if (this.pairs >= MAX_PAIRS || now - this.expiredAt >= EXPIRY_MILLIS) {
+			expire(now);
+		}
+		history = this.byCache.computeIfAbsent(report.cache(), (name) -> new EvictionHistory(name, this.startMillis));
+		history.add(report.source(),
+				Objects.requireNonNullElse(this.expired.remove(hashOf(report.cache(), report.source())), 0L));
+		this.pairs++;
+		return history;
+	}
+
+	/**
+	 * Keeps the latest sources of each cache, because an outage can last for any time.
+	 */
+	private void expire(long now) {
+		this.expiredAt = now;
+		long learnedBefore = (this.pairs >= MAX_PAIRS) ? Long.MAX_VALUE : now - EXPIRY_MILLIS;
+		int perCache = Math.max(1,
+				Math.min(EvictionHistory.OLDER_SOURCES, MAX_KEPT / Math.max(1, this.byCache.size())));
+		List<EvictionHistory> latestFirst = this.byCache.values()
+			.stream()
+			.sorted(Comparator.comparingLong(EvictionHistory::latestTime).reversed())
+			.toList();
+		this.pairs = 0;
+		for (int i = 0; i < latestFirst.size(); i++) {
+			EvictionHistory history = latestFirst.get(i);
+			history.expire((i < MAX_KEPT) ? perCache : 0, learnedBefore,
+					(source, number) -> this.expired.put(hashOf(history.cache(), source), number));
+			this.pairs += history.size();
+		}
+		this.byCache.values().removeIf((history) -> history.size() == 0);
+	}
+
+	/**
+	 * Stops expecting the evictions that were noticed as missing until the given time.
+	 * @return the time of the latest of them for each cache
+	 */
+	synchronized Map<String, Long> giveUpMissing(long noticedUntil) {
+		Map<String, Long> times = new TreeMap<>();
+		this.incomplete.removeIf((cache) -> {
+			EvictionHistory history = this.byCache.get(cache);
+			if (history != null) {
+				history.giveUpMissing(noticedUntil).ifPresent((time) -> times.put(cache, time));
+			}
+			return history == null || history.isComplete();
+		});
+		return times;
+	}
+
+	/** Stops expecting any known eviction from a cache that is about to be cleared. */
+	synchronized void giveUpAll(String cache) {
+		EvictionHistory history = this.byCache.get(cache);
+		if (history != null) {
+			history.giveUpMissing(Long.MAX_VALUE);
+		}
+	}
+
+	synchronized OptionalLong latestTimeOf(String cache) {
+		EvictionHistory history = this.byCache.get(cache);
+		return (history != null) ? OptionalLong.of(history.latestTime()) : OptionalLong.empty();
+	}
+
+	/**
+	 * Records that an event told the cluster of an eviction, no earlier than the given
+	 * time.
+	 */
+	synchronized void markReported(EvictionReport report, long time) {
+		EvictionHistory history = this.byCache.get(report.cache());
+		if (history != null) {
+			history.markReported(report, time);
+		}
+	}
+
+	synchronized boolean isEmpty() {
+		return this.byCache.isEmpty();
+	}
+
+	synchronized int size() {
+		return this.pairs;
+	}
+
+	/**
+	 * Returns the summaries of all caches. The latest eviction of each comes first, and
+	 * the recent ones first among those, because a rate limit may delay the rest.
+	 */
+	synchronized List<EvictionReport> summary(long unreportedSince, long now) {
+		List<EvictionReport> latest = new ArrayList<>();
+		List<EvictionReport> rest = new ArrayList<>();
+		for (EvictionHistory history : this.byCache.values()) {
+			List<EvictionReport> reports = history.summary(unreportedSince, now);
+			reports.stream().limit(1).forEach(latest::add);
+			reports.stream().skip(1).forEach(rest::add);
+		}
+		latest.sort(Comparator.comparingLong(EvictionReport::ageMillis));
+		latest.addAll(rest);
+		return latest;
+	}
+
+}

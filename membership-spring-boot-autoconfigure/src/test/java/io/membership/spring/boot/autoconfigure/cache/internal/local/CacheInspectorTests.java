@@ -1,0 +1,33 @@
+package io.membership.spring.boot.autoconfigure.cache.internal.local;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.cache.Cache;
+import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.support.NoOpCache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link CacheInspector}. */
+class CacheInspectorTests {
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void cacheInMemoryTellsWhetherItHasEntries(boolean isCaffeine) {
+		Cache cache = isCaffeine ? new CaffeineCache("prices", Caffeine.newBuilder().build())
+				: new ConcurrentMapCache("prices");
+		assertThat(CacheInspector.hasEntries(cache)).isFalse();
+		cache.put(1, "old");
+		assertThat(CacheInspector.hasEntries(cache)).isTrue();
+	}
+
+	@Test
+	void otherProviderIsNotKnownToHaveEntries() {
+		assertThat(CacheInspector.hasEntries(new NoOpCache("prices"))).isFalse();
+	}
+
+}
