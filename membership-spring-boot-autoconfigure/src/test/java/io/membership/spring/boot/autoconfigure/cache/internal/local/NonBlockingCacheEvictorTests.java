@@ -1,13 +1,15 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,6 +52,9 @@ class NonBlockingCacheEvictorTests {
 
 	private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
+	/** The caches that are known to run a loader. */
+	private final Set<String> loading = ConcurrentHashMap.newKeySet();
+
 	@AfterEach
 	void close() {
 		this.loadsEnd.complete(true);
@@ -60,8 +65,8 @@ class NonBlockingCacheEvictorTests {
 	@ValueSource(booleans = { true, false })
 	void eachStepIsPreparedJustBeforeItsRemoval(boolean mayBlock) {
 		this.evictor.close();
-		this.evictor.evictInOrder(Stream.of(1, 2)
-			.map((key) -> new Step(() -> this.calls.add("prepare " + key), target("prices", key), mayBlock,
+		evict(Stream.of(1, 2)
+			.map((key) -> new Step(() -> this.calls.add("prepare " + key), target("prices", key), mayBlock, null,
 					(entries) -> this.calls.add("remove " + entries.key())))
 			.toList());
 		assertThat(this.calls).containsExactly("prepare 1", "remove 1", "prepare 2", "remove 2");
@@ -71,20 +76,76 @@ class NonBlockingCacheEvictorTests {
 	@ValueSource(booleans = { true, false })
 	void cachesAreCalledOnAnotherThreadOnlyIfOneOfThemMayBlock(boolean mayBlock) {
 		CompletableFuture<Thread> thread = new CompletableFuture<>();
-		this.evictor.evictInOrder(
+		evict(
 				List.of(step(target("prices", 1), false, (entries) -> thread.complete(Thread.currentThread())),
 						step(target("offers", 1), mayBlock, this::note)));
 		assertThat(thread.join().equals(Thread.currentThread())).isEqualTo(!mayBlock);
 	}
 
 	@Test
-	void blockedRemovalIsGivenUpAndAnotherThreadRunsTheRemainingSteps() throws InterruptedException {
-		this.evictor.evictInOrder(List.of(blocked("prices", 1), step(target("prices", 2), true, this::note)));
-		assertThat(List.of(this.calls.take(), this.calls.take())).containsOnly("prices/1", "prices/2");
-		assertThat(this.evictor.hasOverdue()).isTrue();
+	void blockedRemovalIsGivenUpAndAnotherCacheIsEvictedAtOnce() {
+		evict(List.of(blocked("prices", 1), step(target("offers", 1), true, this::note)));
+		assertThat(this.calls).contains("offers/1");
 		assertThat(
 				Stream.of(target("prices", 1), target("prices", 3), target("offers", 1)).map(this.evictor::isOverdue))
 			.containsExactly(true, false, false);
+	}
+
+	@Test
+	void callerDoesNotWaitForACacheThatRunsALoader() {
+		this.loading.add("prices");
+		CompletableFuture<Thread> preparing = new CompletableFuture<>();
+		CompletableFuture<Thread> evictingOther = new CompletableFuture<>();
+		Step first = new Step(() -> preparing.complete(Thread.currentThread()), target("prices", 1), true, null,
+				(entries) -> this.loadsEnd.join());
+		evict(List.of(first, step(target("offers", 1), true, (entries) -> {
+			this.calls.add("prices/1 is a miss: " + this.evictor.isOverdue(target("prices", 1)));
+			evictingOther.complete(Thread.currentThread());
+		})));
+		assertThat(evictingOther).isCompletedWithValue(preparing.join());
+		assertThat(this.calls).containsExactly("prices/1 is a miss: true");
+	}
+
+	@Test
+	void cacheWithADeferredRemovalIsNotWaitedForAgain() {
+		evict(List.of(blocked("prices", 1)));
+		evict(IntStream.range(2, 6).mapToObj((key) -> blocked("prices", key)).toList());
+		await().pollDelay(Duration.ZERO).until(() -> this.calls.contains("prices/5"));
+		assertThat(this.calls).containsOnlyOnce("prices/2");
+	}
+
+	/** Each removal takes less than the limit, and all together would take 50 s. */
+	@Test
+	void shortWaitsOfManyCachesAddUpToALimit() {
+		Set<Object> removedBeforeTheReturn = ConcurrentHashMap.newKeySet();
+		evict(IntStream.range(0, 10_000).mapToObj((key) -> step(target("cache" + key % 4, key), true, (entries) -> {
+			if (!this.loadsEnd.isDone()) {
+				LockSupport.parkNanos(5_000_000);
+				removedBeforeTheReturn.add(key);
+			}
+		})).toList());
+		assertThat(IntStream.range(0, 10_000).boxed()).allMatch((key) -> this.evictor
+			.isOverdue(target("cache" + key % 4, key)) || removedBeforeTheReturn.contains(key));
+		assertThat(this.evictor.hasOverdue()).isTrue();
+	}
+
+	@Test
+	void hangingLoaderDoesNotKeepOtherKeysOfItsCacheMisses() {
+		this.loading.add("prices");
+		evict(List.of(blocked("prices", 1), step(target("prices", 2), true, this::note)));
+		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.isOverdue(target("prices", 2)));
+		assertThat(this.calls).contains("prices/2");
+		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
+	}
+
+	@Test
+	void deferredRemovalOfOneTenantDoesNotReplaceThatOfAnother() {
+		this.loading.add("prices");
+		evict(IntStream.range(0, 8).mapToObj((key) -> blocked("prices", key)).toList());
+		evict(Stream.of("a", "b").map((tenant) -> new Step(() -> {
+		}, target("prices", "key"), true, tenant, (entries) -> this.calls.add(tenant))).toList());
+		endLoads();
+		assertThat(this.calls).contains("a", "b");
 	}
 
 	@Test
@@ -100,15 +161,15 @@ class NonBlockingCacheEvictorTests {
 			this.loadsEnd.complete(true);
 			await().pollDelay(Duration.ZERO).until(() -> !firstThread.join().isAlive());
 			this.calls.add("second");
-		}, target("prices", 2), true, (entries) -> {
+		}, target("offers", 2), true, null, (entries) -> {
 		});
-		this.evictor.evictInOrder(List.of(first, second, step(target("prices", 3), true, this::note)));
+		evict(List.of(first, second, step(target("offers", 3), true, this::note)));
 		assertThat(this.calls.take()).isEqualTo("second");
 	}
 
 	@Test
 	void overdueClearCoversEachKeyUntilItEnds() {
-		this.evictor.evictInOrder(List.of(blocked("prices", null)));
+		evict(List.of(blocked("prices", null)));
 		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
 		endLoads();
 		assertThat(this.evictor.isOverdue(target("prices", 1))).isFalse();
@@ -116,48 +177,36 @@ class NonBlockingCacheEvictorTests {
 
 	@Test
 	void evictionsOfAnOverdueEntryAreRepeatedOnceAfterTheRunningRemoval() throws InterruptedException {
-		this.evictor.evictInOrder(List.of(blocked("prices", 1)));
+		this.loading.add("prices");
+		evict(List.of(blocked("prices", 1)));
 		this.calls.take();
-		this.evictor.evictInOrder(List.of(blocked("prices", 1), blocked("prices", 1)));
+		evict(List.of(blocked("prices", 1), blocked("prices", 1)));
 		assertThat(this.calls).isEmpty();
 		endLoads();
 		assertThat(this.calls).containsExactly("prices/1");
 	}
 
 	@Test
-	void callerGivesUpARemovalThatAnotherCallerRuns() throws InterruptedException {
-		this.evictor.close();
-		new Thread(() -> this.evictor.evictInOrder(List.of(blocked("prices", 1)))).start();
-		this.calls.take();
-		this.evictor.evictInOrder(List.of(blocked("prices", 1)));
-		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
-	}
-
-	@Test
 	void entryCanBeEvictedAgainAfterItsRemoval() {
 		this.evictor.close();
 		List.of(1, 1)
-			.forEach((key) -> this.evictor.evictInOrder(List.of(step(target("prices", key), true, this::note))));
+			.forEach((key) -> evict(List.of(step(target("prices", key), true, this::note))));
 		assertThat(this.calls).containsExactly("prices/1", "prices/1");
 		assertThat(this.evictor.hasOverdue()).isFalse();
 	}
 
 	@Test
-	void oneClearReplacesTheNewEvictionsOfACacheWithEightOverdueOnes() throws InterruptedException {
-		List<Step> steps = new ArrayList<>();
-		IntStream.rangeClosed(1, 7).forEach((key) -> steps.add(blocked("prices", key)));
-		steps.addAll(List.of(blocked("offers", 1), blocked("prices", 8), blocked("prices", 1)));
-		this.evictor.evictInOrder(steps);
-		assertThat(this.evictor.isOverdue(target("prices", 99))).isFalse();
-		this.evictor.evictInOrder(IntStream.range(9, 99).mapToObj((key) -> blocked("prices", key)).toList());
-		assertThat(Stream.of("prices", "offers").map((cache) -> this.evictor.isOverdue(target(cache, 99))))
+	void oneClearReplacesTheKeysBeyondTheMemoryLimit() {
+		this.loading.add("prices");
+		String longKey = "x".repeat(60_000);
+		int fitting = DeferredRemovals.MAX_BYTES / (2 * longKey.length()) - 1;
+		evict(IntStream.range(0, fitting).mapToObj((key) -> blocked("prices", key + longKey)).toList());
+		assertThat(this.evictor.isOverdue(target("prices", "other"))).isFalse();
+		evict(IntStream.range(1, 10).mapToObj((key) -> blocked("prices", -key + longKey)).toList());
+		assertThat(Stream.of("prices", "offers").map((cache) -> this.evictor.isOverdue(target(cache, "other"))))
 			.containsExactly(true, false);
-		List<String> started = new ArrayList<>();
-		while (started.size() < 10) {
-			started.add(this.calls.take());
-		}
-		assertThat(started).contains("prices/8", "prices/null");
-		assertThat(this.calls).isEmpty();
+		endLoads();
+		assertThat(this.calls).containsOnlyOnce("prices/null");
 		assertThat(this.meters.get("membership.cache.clears")
 			.tags("cache", "prices", "reason", "blocked")
 			.counter()
@@ -170,21 +219,21 @@ class NonBlockingCacheEvictorTests {
 			throw new OutOfMemoryError("unable to create native thread");
 		});
 		new NonBlockingCacheEvictor((delay) -> Runnable::run, tracing, new CacheMeters(new StaticListableBeanFactory()))
-			.evictInOrder(List.of(step(target("prices", 1), true, this::note)));
+			.evictInOrder(List.of(step(target("prices", 1), true, this::note)), (cache) -> false);
 		assertThat(this.calls).containsExactly("prices/1");
 	}
 
 	@Test
 	void interruptedCallerStillWaitsAndKeepsItsInterrupt() {
 		Thread.currentThread().interrupt();
-		this.evictor.evictInOrder(List.of(blocked("prices", 1)));
+		evict(List.of(blocked("prices", 1)));
 		assertThat(Thread.interrupted()).isTrue();
 		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
 	}
 
 	@Test
 	void watchdogWarnsOnlyWhileTheRemovalIsBlocked(CapturedOutput output) {
-		this.evictor.evictInOrder(List.of(blocked("stuck", 1)));
+		evict(List.of(blocked("stuck", 1)));
 		this.watchdogTasks.forEach(Runnable::run);
 		endLoads();
 		this.watchdogTasks.forEach(Runnable::run);
@@ -197,7 +246,7 @@ class NonBlockingCacheEvictorTests {
 		Step failing = step(target("broken", 1), false, (entries) -> {
 			throw new LinkageError("no connection");
 		});
-		this.evictor.evictInOrder(List.of(failing, failing, step(target("broken", 2), false, this::note), failing));
+		evict(List.of(failing, failing, step(target("broken", 2), false, this::note), failing));
 		assertThat(this.calls).containsExactly("broken/2");
 		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("cache=broken")).hasSize(1);
 		assertThat(this.meters.get("membership.cache.evictions").tag("direction", "failed").counter().count())
@@ -206,7 +255,8 @@ class NonBlockingCacheEvictorTests {
 
 	@Test
 	void blockedRemovalsOfOneCacheAreLoggedOnce(CapturedOutput output) {
-		this.evictor.evictInOrder(List.of(blocked("slow", 1), blocked("slow", 2)));
+		evict(List.of(blocked("slow", 1), blocked("slow", 2)));
+		this.watchdogTasks.forEach(Runnable::run);
 		this.watchdogTasks.forEach(Runnable::run);
 		assertThat(output).containsOnlyOnce("cache=slow");
 	}
@@ -216,7 +266,7 @@ class NonBlockingCacheEvictorTests {
 		this.meters.config().onMeterAdded((meter) -> {
 			throw new OutOfMemoryError("on purpose");
 		});
-		this.evictor.evictInOrder(List.of(step(target("prices", 1), true, (entries) -> {
+		evict(List.of(step(target("prices", 1), true, (entries) -> {
 			throw new OutOfMemoryError("on purpose");
 		}), step(target("prices", 1), true, this::note)));
 		await().pollDelay(Duration.ZERO).until(() -> this.calls.contains("prices/1"));
@@ -226,8 +276,8 @@ class NonBlockingCacheEvictorTests {
 	void errorThatEndsTheStepsReachesTheCaller() {
 		Step failing = new Step(() -> {
 			throw new LinkageError("on purpose");
-		}, target("prices", 1), true, this::note);
-		assertThatExceptionOfType(LinkageError.class).isThrownBy(() -> this.evictor.evictInOrder(List.of(failing)));
+		}, target("prices", 1), true, null, this::note);
+		assertThatExceptionOfType(LinkageError.class).isThrownBy(() -> evict(List.of(failing)));
 	}
 
 	@Test
@@ -235,6 +285,10 @@ class NonBlockingCacheEvictorTests {
 		this.evictor.close();
 		this.evictor.reportFailure(target("destroyed", 1), new IllegalStateException());
 		assertThat(output).doesNotContain("cache=destroyed");
+	}
+
+	private void evict(List<Step> steps) {
+		this.evictor.evictInOrder(steps, this.loading::contains);
 	}
 
 	private void endLoads() {
@@ -255,7 +309,7 @@ class NonBlockingCacheEvictorTests {
 
 	private static Step step(EvictionTarget entries, boolean mayBlock, Consumer<EvictionTarget> removal) {
 		return new Step(() -> {
-		}, entries, mayBlock, removal);
+		}, entries, mayBlock, null, removal);
 	}
 
 	private static EvictionTarget target(String cache, @Nullable Object key) {
