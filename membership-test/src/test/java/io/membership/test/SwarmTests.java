@@ -114,6 +114,15 @@ class SwarmTests {
 		FaultScenario.parse("nodes/1/4/lifelines,events,owners,forgetful/deaf_and_busy:1+0").run();
 	}
 
+	/** A full member list has no record of the extensions of a member that it rejects. */
+	@ParameterizedTest
+	@ValueSource(strings = {
+			"nodes/20261373/5/half,crowded,restricted,one_seed/proxy_udp_rejected:20355+9631,restart:11550+0,payload:37217+7915",
+			"nodes/20261329/3/looked_up,forgetful,crowded,lifelines,owners/blocked_pairs:15565+1112,swap:33934+1899,proxy_udp_rejected:51261+0,payloads:47189+0,restart_tarantool:50346+0,reject_and_reset:39122+1352,heal:26576+0,replace:6082+2735" })
+	void rejectedJavaMemberGetsAPayloadThatIsTooLargeForTarantool(String scenario) {
+		FaultScenario.parse(scenario).run();
+	}
+
 	@Test
 	void keysHaveOwnersAgainAfterADuplicateAtTheAddressOfASeed() {
 		FaultScenario.parse("nodes/105/2/owners,lifelines/twin:7+0").run();

@@ -6,6 +6,7 @@ import java.util.List;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.packet.Message;
+import io.membership.packet.ProbeData;
 import io.membership.packet.Rumor;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.MemberTable;
@@ -44,9 +45,22 @@ public final class TarantoolRumorFilter {
 		if (isJavaMember || this.table.isTarantoolMode()) {
 			return message;
 		}
-		Message filtered = message.rumors().isEmpty() ? message
-				: message.withRumors(filter(to, message.rumors(), true));
-		return message.entries().isEmpty() ? filtered : filtered.withEntries(filter(to, message.entries(), false));
+		Message filtered = message;
+		if (!message.rumors().isEmpty()) {
+			List<Rumor> allowed = filter(to, message.rumors(), true);
+			filtered = message.withRumors(answersJavaNode(to, message) ? allowed : this.payloadLimit.apply(to, allowed));
+		}
+		return message.entries().isEmpty() ? filtered
+				: filtered.withEntries(this.payloadLimit.apply(to, filter(to, message.entries(), false)));
+	}
+
+	/**
+	 * Returns whether a message answers a ping in which the recipient has announced its
+	 * extensions. A node with a full member list may know nothing else of the recipient.
+	 */
+	private static boolean answersJavaNode(MemberUri to, Message message) {
+		return message instanceof Message.Ack ack && to.equals(ack.data().source())
+				&& ack.data().extra().containsKey(ProbeData.SOURCE_ANNOUNCEMENT);
 	}
 
 	/**
@@ -56,8 +70,7 @@ public final class TarantoolRumorFilter {
 	 */
 	private List<Rumor> filter(MemberUri to, List<Rumor> rumors, boolean isRefutable) {
 		// If this node's extensions leave no trace in its packets, its Java peers look
-		// like
-		// Tarantool nodes too. Such a cluster would not gossip at all.
+		// like Tarantool nodes too. Such a cluster would not gossip at all.
 		boolean isAnonymous = !this.capabilities.recognizesTarantoolNodes();
 		List<Rumor> allowed = new ArrayList<>(rumors.size());
 		for (Rumor rumor : rumors) {
@@ -68,7 +81,7 @@ public final class TarantoolRumorFilter {
 				allowed.add(rumor.isGone() ? rumor.as(MemberStatus.SUSPECT).withTimeToLive(rumor.timeToLive()) : rumor);
 			}
 		}
-		return this.payloadLimit.apply(to, allowed);
+		return allowed;
 	}
 
 }
