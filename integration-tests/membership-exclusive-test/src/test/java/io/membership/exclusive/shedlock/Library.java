@@ -6,8 +6,10 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider.Configuration;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
@@ -29,11 +31,12 @@ enum Library {
 	static class ShedLockConfiguration {
 
 		@Bean
-		LockProvider lockProvider(DataSource dataSource) {
+		LockProvider lockProvider(DataSource dataSource, @Value("${database-time:false}") boolean usesDatabaseTime) {
 			JdbcTemplate jdbc = new JdbcTemplate(dataSource);
 			jdbc.execute(
 					"CREATE TABLE IF NOT EXISTS shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP, locked_at TIMESTAMP, locked_by VARCHAR(255))");
-			return new JdbcTemplateLockProvider(jdbc);
+			Configuration.Builder settings = Configuration.builder().withJdbcTemplate(jdbc);
+			return new JdbcTemplateLockProvider((usesDatabaseTime ? settings.usingDbTime() : settings).build());
 		}
 
 	}

@@ -17,9 +17,11 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -32,6 +34,9 @@ import static org.awaitility.Awaitility.await;
  * which all jobs are sending the first of three mails, while a second instance keeps
  * triggering them. Further instances start during the fault and after it, when one more
  * mail is due. {@code -Dtests.job-faults} is a pattern that selects faults.
+ * <p>
+ * The switchover and the slow statements are {@linkplain CronComparison compared by their
+ * lost triggers}.
  */
 @Tag("slow")
 class NeverWorseThanShedLockTests {
@@ -126,6 +131,41 @@ class NeverWorseThanShedLockTests {
 			assertThat(one.statementsPerCall()).isLessThanOrEqualTo(6);
 		}
 		assertThat(runs).hasSize(jobs).doesNotHaveDuplicates();
+	}
+
+	@Test
+	void jobsResumeAfterASwitchoverThatLeavesConnectionsOpen() throws Exception {
+		String url = this.server.url("127.0.0.1");
+		try (CronComparison jobs = new CronComparison(url, TRIGGER_SECONDS)) {
+			jobs.start(url, CronComparison::rejectReadOnlyConnections);
+			// ShedLock would lose more triggers if it could not release a lock
+			jobs.awaitPause();
+			jobs.measure("switchover", 8, () -> {
+				// Only the server's setting reaches open connections
+				JdbcTemplate admin = jdbc("postgres");
+				admin.execute("ALTER SYSTEM SET default_transaction_read_only = on");
+				admin.execute("SELECT pg_reload_conf()");
+				// New connections still lead to the former primary in this time
+				TimeUnit.SECONDS.sleep(3);
+				admin.execute(
+						"BEGIN READ WRITE; ALTER DATABASE postgres SET default_transaction_read_only = off; COMMIT");
+			}).print().verify();
+		}
+	}
+
+	@Tag("exhaustive")
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void jobsKeepRunningWhileEachStatementTakesSeconds(int seconds) throws Exception {
+		String url = this.server.url("127.0.0.1");
+		SlowDataSource database = new SlowDataSource(url);
+		try (CronComparison jobs = new CronComparison(url, 10 * seconds)) {
+			jobs.start(url, (pool) -> pool.setDataSource(database));
+			CronResult result = jobs.measure("statements of " + seconds + " s", 5,
+					() -> database.delayStatements(Duration.ofSeconds(seconds)));
+			database.delayStatements(Duration.ZERO);
+			result.print().verify();
+		}
 	}
 
 	private void inject(Fault fault) throws Exception {
