@@ -5,22 +5,19 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 import io.membership.testsupport.Programs;
 import io.membership.testsupport.ServerPorts;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
+
+import static io.membership.exclusive.ServerFolder.end;
 
 /**
  * A real, empty database server on a free port, with its write-ahead or binary log
@@ -43,7 +40,7 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private final String address;
 
-	private final Path folder;
+	private final ServerFolder folder;
 
 	private final int port;
 
@@ -55,6 +52,8 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private @Nullable Process pgBouncer;
 
+	private @Nullable Process pgpool;
+
 	private int clientPort;
 
 	/**
@@ -63,13 +62,11 @@ public final class DatabaseServer implements AutoCloseable {
 	 */
 	public DatabaseServer(Product product, String address) throws IOException {
 		product.requireInstallation();
-		this.folder = Files.createTempDirectory("membership-database");
+		this.folder = new ServerFolder();
 		this.product = product;
 		this.address = address;
 		this.port = ServerPorts.free();
-		Files.setPosixFilePermissions(this.folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-		Files.setPosixFilePermissions(Files.writeString(this.folder.resolve("init.sql"), INIT_FILE),
-				PosixFilePermissions.fromString("rw-r--r--"));
+		this.folder.write("init.sql", INIT_FILE);
 		Process creation = launch(switch (product) {
 			case POSTGRESQL -> "initdb -A trust -U root -N -D data";
 			case MARIADB ->
@@ -81,10 +78,10 @@ public final class DatabaseServer implements AutoCloseable {
 
 	public DatabaseServer start() throws IOException {
 		String options = " --bind-address=%s --port=%s --socket=socket --init-file=%s/init.sql --skip-name-resolve"
-			.formatted(this.address, this.port, this.folder) + " --log-bin=commits";
+			.formatted(this.address, this.port, this.folder.path()) + " --log-bin=commits";
 		this.process = launch(switch (this.product) {
 			case POSTGRESQL -> postgres("data", this.port);
-			case MARIADB -> "mariadbd --no-defaults --datadir=" + this.folder + "/data --innodb-log-file-size=8M"
+			case MARIADB -> "mariadbd --no-defaults --datadir=" + this.folder.path() + "/data --innodb-log-file-size=8M"
 					+ " --innodb-flush-log-at-trx-commit=0 --binlog-format=ROW" + options;
 			case MYSQL -> mySql() + " --mysqlx=OFF --sync-binlog=0 --binlog-rows-query-log-events" + options;
 		});
@@ -94,17 +91,14 @@ public final class DatabaseServer implements AutoCloseable {
 
 	private String postgres(String data, int listenPort) {
 		return "postgres -h %s -p %s -D %s/%s -F -N 300 --unix_socket_directories= --wal_level=logical"
-			.formatted(this.address, listenPort, this.folder, data);
+			.formatted(this.address, listenPort, this.folder.path(), data);
 	}
 
 	/** Waits until the server on a port answers. */
-	private JdbcTemplate connect(int listenPort) {
+	private JdbcTemplate connect(int listenPort) throws IOException {
 		JdbcTemplate jdbc = new JdbcTemplate(
 				new DriverManagerDataSource(url("127.0.0.1").replace(":" + this.port, ":" + listenPort)));
-		Awaitility.await()
-			.atMost(Duration.ofMinutes(1))
-			.ignoreExceptions()
-			.untilAsserted(() -> jdbc.execute("SELECT 1"));
+		this.folder.await(() -> !jdbc.queryForList("SELECT 1").isEmpty());
 		return jdbc;
 	}
 
@@ -144,17 +138,18 @@ public final class DatabaseServer implements AutoCloseable {
 		inspection.accept(connect(formerPort), promoted);
 		end(former, "-QUIT");
 		end(this.standby, "-INT");
-		FileSystemUtils.deleteRecursively(this.folder.resolve("data"));
-		Files.move(this.folder.resolve("standby"), this.folder.resolve("data"));
+		FileSystemUtils.deleteRecursively(this.folder.path().resolve("data"));
+		Files.move(this.folder.path().resolve("standby"), this.folder.path().resolve("data"));
 		start().startStandby();
 	}
 
 	/**
 	 * Puts PgBouncer with transaction pooling between this server and {@link #clientUrl}.
+	 * @param poolSize the number of transactions that can run at the same time
 	 */
-	public void addPgBouncer() throws IOException {
+	public void addPgBouncer(int poolSize) throws IOException {
 		this.clientPort = ServerPorts.free();
-		Files.writeString(this.folder.resolve("pgbouncer.ini"), """
+		this.folder.write("pgbouncer.ini", """
 				[databases]
 				postgres = host=127.0.0.1 port=%s user=root
 				[pgbouncer]
@@ -164,40 +159,67 @@ public final class DatabaseServer implements AutoCloseable {
 				auth_type = any
 				pool_mode = transaction
 				max_client_conn = 1000
-				default_pool_size = 100
+				default_pool_size = %s
 				ignore_startup_parameters = extra_float_digits
-				""".formatted(this.port, this.address, this.clientPort));
+				""".formatted(this.port, this.address, this.clientPort, poolSize));
 		this.pgBouncer = launch("pgbouncer pgbouncer.ini");
 		connect(this.clientPort);
 	}
 
+	/**
+	 * Puts pgpool between this server and {@link #clientUrl}. It sends every read that it
+	 * can to the {@linkplain #addReplica replica}.
+	 */
+	public void addPgpool() throws IOException {
+		this.clientPort = ServerPorts.free();
+		this.folder.write("pcp.conf", "");
+		this.folder.write("pgpool.conf", """
+				backend_clustering_mode = 'streaming_replication'
+				load_balance_mode = on
+				backend_hostname0 = '127.0.0.1'
+				backend_port0 = %1$s
+				backend_weight0 = 0
+				backend_hostname1 = '127.0.0.1'
+				backend_port1 = %2$s
+				backend_weight1 = 1
+				sr_check_user = 'root'
+				num_init_children = 50
+				listen_addresses = '%3$s'
+				port = %4$s
+				pcp_listen_addresses = ''
+				pool_passwd = ''
+				pid_file_name = '%5$s/pgpool.pid'
+				logdir = '%5$s'
+				pcp_socket_dir = '%5$s'
+				wd_ipc_socket_dir = '%5$s'
+				# Version 4.4 has renamed this setting, and each version ignores the other name
+				socket_dir = '%5$s'
+				unix_socket_directories = '%5$s'
+				""".formatted(this.port, this.standbyPort, this.address, this.clientPort, this.folder.path()));
+		this.pgpool = launch("pgpool -n -f %1$s/pgpool.conf -F %1$s/pcp.conf".formatted(this.folder.path()));
+		connect(this.clientPort);
+	}
+
+	/** Returns the URL of the proxy, or that of the server if it has none. */
 	public String clientUrl(String host) {
-		return (this.pgBouncer != null)
-				? url(host).replace(":" + this.port, ":" + this.clientPort) + "&prepareThreshold=0" : url(host);
+		String url = (this.clientPort != 0) ? url(host).replace(":" + this.port, ":" + this.clientPort) : url(host);
+		return (this.pgBouncer != null) ? url + "&prepareThreshold=0" : url;
 	}
 
 	private void await(Process program) throws IOException {
 		if (program.onExit().join().exitValue() != 0) {
-			throw new IOException(Files.readString(this.folder.resolve("log")));
+			throw new IOException(this.folder.log());
 		}
 	}
 
 	private String mySql() {
-		return "mysqld --no-defaults --datadir=" + this.folder + "/data --innodb-redo-log-capacity=16M"
+		return "mysqld --no-defaults --datadir=" + this.folder.path() + "/data --innodb-redo-log-capacity=16M"
 				+ " --innodb-flush-log-at-trx-commit=0 --performance-schema=OFF";
 	}
 
 	private Process launch(String line) throws IOException {
-		List<String> command = new ArrayList<>(List.of(line.split(" ")));
-		command.set(0, find(command.get(0)).toString());
-		if (System.getProperty("user.name").equals("root")) {
-			// The servers refuse to run as root
-			command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
-		}
-		return new ProcessBuilder(command).directory(this.folder.toFile())
-			.redirectErrorStream(true)
-			.redirectOutput(ProcessBuilder.Redirect.appendTo(this.folder.resolve("log").toFile()))
-			.start();
+		String[] command = line.split(" ", 2);
+		return this.folder.launch(find(command[0]), command[1]);
 	}
 
 	private static Path find(String program) {
@@ -242,19 +264,13 @@ public final class DatabaseServer implements AutoCloseable {
 		this.process = null;
 	}
 
-	private static void end(@Nullable Process program, String signal) throws IOException {
-		if (program != null) {
-			new ProcessBuilder("kill", signal, String.valueOf(program.pid())).start();
-			program.onExit().join();
-		}
-	}
-
 	@Override
 	public void close() throws IOException {
 		end(this.pgBouncer, "-KILL");
+		end(this.pgpool, "-INT");
 		stop();
 		end(this.standby, "-INT");
-		FileSystemUtils.deleteRecursively(this.folder);
+		this.folder.close();
 	}
 
 	public enum Product {

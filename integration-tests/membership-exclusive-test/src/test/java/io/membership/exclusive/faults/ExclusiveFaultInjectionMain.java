@@ -69,7 +69,7 @@ public final class ExclusiveFaultInjectionMain {
 				database.addSynchronousStandby();
 			}
 			if (kind.equals("pgbouncer")) {
-				database.addPgBouncer();
+				database.addPgBouncer(100);
 			}
 			StandbyPromoter promoter = new StandbyPromoter(database, log);
 			new WorkerProcess(0, 1, 1, database, new JobInvocationJournal()).archiveClasses();
