@@ -121,6 +121,17 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 		return process.source.statements().stream().anyMatch((sql) -> sql.contains(READ));
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void triggerTimeIsCaughtUpOnlyIfItPassesAfterTheJobHasReturned(boolean passesAfterwards) {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		long hour = Duration.ofHours(1).toMillis();
+		process.source.beforeNext(RUN_END, () -> this.database.advance(passesAfterwards ? hour : 0));
+		process.run(job, (lease) -> this.database.advance(passesAfterwards ? 0 : hour));
+		assertThat(job.millisUntilCatchUp() == 0).isEqualTo(passesAfterwards);
+	}
+
 	@Test
 	void slowHolderGetsMoreTimeToStartAJob() {
 		JobProcess holder = start();
