@@ -77,7 +77,7 @@ class EvictionRequestTests {
 		request(sender, receiver);
 		respond(receiver, "c");
 
-		assertThat(request(sender, receiver)).containsExactly("b", FAILED, "c");
+		assertThat(request(sender, receiver)).containsExactly("b", "", "c");
 	}
 
 	@Test
