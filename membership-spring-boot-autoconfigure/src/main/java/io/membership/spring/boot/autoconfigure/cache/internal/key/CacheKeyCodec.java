@@ -90,9 +90,8 @@ public final class CacheKeyCodec {
 			CacheKeyCodec codec = new CacheKeyCodec();
 			Object encoded = codec.encode(key, 1);
 			// A record's constructor or a collection's equals may break their contract
-			return (encoded instanceof String
-					|| isSame(key, decode(encoded, (name) -> Objects.requireNonNull(codec.classes.get(name)))))
-							? encoded : UNSUPPORTED;
+			return (encoded instanceof String || isSame(key, decode(encoded, (name, kind) -> codec.classes.get(name))))
+					? encoded : UNSUPPORTED;
 		}
 		catch (RuntimeException ex) {
 			return UNSUPPORTED;
@@ -169,14 +168,14 @@ public final class CacheKeyCodec {
 
 	/**
 	 * Decodes a key.
-	 * @param classes finds a class by its name, or throws
+	 * @return the key, or an {@link UnusedKey}
 	 * @throws RuntimeException if the value is malformed or has an unknown type
 	 */
-	static Object decode(Object encoded, Function<String, Class<?>> classes) {
+	static Object decode(Object encoded, ClassFinder classes) {
 		return Objects.requireNonNull(new CacheKeyCodec().decode(encoded, classes, 1));
 	}
 
-	private @Nullable Object decode(@Nullable Object encoded, Function<String, Class<?>> classes, int depth) {
+	private @Nullable Object decode(@Nullable Object encoded, ClassFinder classes, int depth) {
 		if (!(encoded instanceof List<?> list)) {
 			String text = Objects.requireNonNull((String) encoded);
 			reserve(text.length(), depth);
@@ -190,13 +189,14 @@ public final class CacheKeyCodec {
 		return CompositeKey.create(header, parts, classes);
 	}
 
-	private static @Nullable Object parse(String text, Function<String, Class<?>> classes) {
+	private static @Nullable Object parse(String text, ClassFinder classes) {
 		return switch (text.charAt(0)) {
 			case 'n' -> null;
 			case 's' -> text.substring(1);
-			case 'c' -> classes.apply(text.substring(1));
+			case 'c' -> Objects.<Object>requireNonNullElse(classes.find(text.substring(1), Object.class),
+					new UnusedKey(Class.class.getName()));
 			case 'e' ->
-				constantOf(classes.apply(text.substring(1, text.indexOf('#'))), text.substring(text.indexOf('#') + 1));
+				constantOf(text.substring(1, text.indexOf('#')), text.substring(text.indexOf('#') + 1), classes);
 			default -> VALUE_TYPES.stream()
 				.filter((type) -> text.startsWith(type.prefix()))
 				.findFirst()
@@ -206,8 +206,30 @@ public final class CacheKeyCodec {
 	}
 
 	@SuppressWarnings({ "unchecked", "rawtypes" }) // Enum.valueOf checks the class
-	private static Object constantOf(Class<?> type, String name) {
-		return Enum.valueOf((Class) type, name);
+	private static Object constantOf(String typeName, String name, ClassFinder classes) {
+		Class<?> type = classes.find(typeName, Enum.class);
+		return (type != null) ? Enum.valueOf((Class) type, name) : new UnusedKey(typeName);
+	}
+
+	/** Finds the classes that an encoded key names. */
+	interface ClassFinder {
+
+		/**
+		 * Returns the class, or {@code null} if no entry has it in its key.
+		 * @param kind the superclass of the sender's class, or {@code Object} for any
+		 * @throws RuntimeException if the sender's class may stand for another one
+		 */
+		@Nullable Class<?> find(String name, Class<?> kind);
+
+	}
+
+	/**
+	 * Stands for a key, or a part of one, that contains an unused class. The other parts
+	 * are still decoded, because they can reveal another version of the application.
+	 *
+	 * @param className the name of the class that the key would have
+	 */
+	record UnusedKey(String className) {
 	}
 
 	private record ValueType<T>(String prefix, Class<T> type, Function<T, String> formatter,

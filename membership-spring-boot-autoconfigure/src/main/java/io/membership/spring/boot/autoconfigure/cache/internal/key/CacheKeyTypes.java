@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.key;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.asm.ClassReader;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 
 /**
  * The enums, records and classes that this instance has used in the keys of one cache.
@@ -22,8 +25,8 @@ public final class CacheKeyTypes {
 	/** The names that belong to the classes of several class loaders. */
 	private final Set<String> ambiguous = ConcurrentHashMap.newKeySet(0);
 
-	/** Whether each unused class exists. Guarded by this object. */
-	private final Map<String, Boolean> presence = new BoundedMap<>(64);
+	/** The superclass of each unused class that exists. Guarded by this object. */
+	private final Map<String, String> superclasses = new BoundedMap<>(64);
 
 	private final Runnable rejectRunningLoads;
 
@@ -102,41 +105,31 @@ public final class CacheKeyTypes {
 	 * @throws RuntimeException if the key cannot be decoded
 	 */
 	public @Nullable Object decode(Object encoded) {
-		try {
-			return CacheKeyCodec.decode(encoded, this::find);
-		}
-		catch (UnusedTypeException ex) {
-			return null;
-		}
+		Object key = CacheKeyCodec.decode(encoded, this::find);
+		return (key instanceof CacheKeyCodec.UnusedKey) ? null : key;
 	}
 
-	private synchronized Class<?> find(String name) {
+	private synchronized @Nullable Class<?> find(String name, Class<?> kind) {
 		Assert.state(!this.ambiguous.contains(name), "Several classes have the name of the key's type");
 		Class<?> type = this.byName.get(name);
 		if (type == null) {
-			// Another version of the application may have given the same key another
-			// class
-			Assert.state(isOnClassPath(name), "This application does not have the key's type");
+			// Another version of the application may have given the key another class
+			String superclass = this.superclasses.computeIfAbsent(name, CacheKeyTypes::readSuperclass);
+			Assert.state(kind == Object.class || kind.getName().equals(superclass),
+					"The key's type is of another kind in this application");
 			this.hasSkippedEviction = true;
-			throw new UnusedTypeException();
 		}
 		return type;
 	}
 
-	/** Looks for the class file, without loading the class. */
-	private boolean isOnClassPath(String name) {
-		ClassLoader loader = ClassUtils.getDefaultClassLoader();
-		return this.presence.computeIfAbsent(name,
-				(any) -> loader != null && loader.getResource(name.replace('.', '/') + ".class") != null);
-	}
-
-	@SuppressWarnings("serial") // Never serialized
-	private static final class UnusedTypeException extends RuntimeException {
-
-		UnusedTypeException() {
-			super(null, null, false, false);
+	/** Reads the class file, without loading the class. */
+	private static String readSuperclass(String name) {
+		try (InputStream file = new ClassPathResource(name.replace('.', '/') + ".class").getInputStream()) {
+			return String.valueOf(new ClassReader(file).getSuperName()).replace('/', '.');
 		}
-
+		catch (IOException ex) {
+			throw new IllegalStateException("This application does not have the key's type", ex);
+		}
 	}
 
 }

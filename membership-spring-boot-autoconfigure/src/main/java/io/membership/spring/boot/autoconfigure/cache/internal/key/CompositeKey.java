@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.cache.internal.key;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,10 +16,13 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.membership.spring.boot.autoconfigure.cache.internal.key.CacheKeyCodec.ClassFinder;
+import io.membership.spring.boot.autoconfigure.cache.internal.key.CacheKeyCodec.UnusedKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 /** The kinds of cache key that consist of other keys. */
@@ -120,18 +124,19 @@ public enum CompositeKey {
 	 * Creates a key that equals the one with the given header and parts.
 	 * @throws RuntimeException if there is no such key
 	 */
-	static Object create(@Nullable String header, List<@Nullable Object> parts, Function<String, Class<?>> classes) {
-		if (header == null) {
-			return new SimpleKey(parts.toArray());
+	static Object create(@Nullable String header, List<@Nullable Object> parts, ClassFinder classes) {
+		if (header != null && header.charAt(0) == 'R') {
+			Class<?> type = classes.find(header.substring(1), Record.class);
+			return (type != null) ? RECORDS.get(type).orElseThrow().create(parts) : new UnusedKey(header.substring(1));
 		}
-		return switch (header.charAt(0)) {
+		Object key = (header == null) ? new SimpleKey(parts.toArray()) : switch (header.charAt(0)) {
 			case 'L' -> parts;
 			case 'S' -> new HashSet<>(parts);
 			case 'M' -> toMap(parts);
 			case 'O' -> parts.stream().findFirst();
-			case 'R' -> RECORDS.get(classes.apply(header.substring(1))).orElseThrow().create(parts);
 			default -> throw new IllegalArgumentException("The key has an unknown type");
 		};
+		return parts.stream().anyMatch(UnusedKey.class::isInstance) ? new UnusedKey(key.getClass().getName()) : key;
 	}
 
 	private static Object toMap(List<@Nullable Object> parts) {
@@ -170,8 +175,20 @@ public enum CompositeKey {
 		}
 
 		Object create(List<@Nullable Object> components) {
+			Assert.isTrue(components.size() == this.accessors.size(), "The record has other components");
+			boolean isUnused = false;
+			for (int i = 0; i < components.size(); i++) {
+				if (components.get(i) instanceof UnusedKey unused) {
+					Class<?> declared = this.accessors.get(i).getReturnType();
+					Assert.isTrue(
+							!Modifier.isFinal(declared.getModifiers()) || declared.getName().equals(unused.className()),
+							"The record has other components");
+					isUnused = true;
+				}
+			}
 			try {
-				return this.constructor.newInstance(components.toArray());
+				return isUnused ? new UnusedKey(this.constructor.getDeclaringClass().getName())
+						: this.constructor.newInstance(components.toArray());
 			}
 			catch (ReflectiveOperationException ex) {
 				throw new IllegalArgumentException("The record rejects the components of the key", ex);

@@ -2,9 +2,10 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,16 +21,20 @@ import org.springframework.cache.CacheManager;
  */
 public final class HandedOutCaches {
 
-	/** Holds nothing in memory, so a cache is forgotten when its manager removes it. */
+	/**
+	 * A cache is forgotten when its manager removes it, unless only a decorator of the
+	 * application leads to it.
+	 */
 	private final Map<Integer, Kept> kept = new ConcurrentHashMap<>(0);
 
-	/**
-	 * The latest renamed cache of each manager that returns a new object for each call.
-	 */
-	private final Map<CacheManager, Cache> wrappers = new ConcurrentHashMap<>(0);
+	/** The latest renamed cache of each manager whose caches have no identity. */
+	private final Map<CacheManager, Cache> anonymous = new ConcurrentHashMap<>(0);
 
-	/** The managers that return a new object for each call. */
-	private final Set<CacheManager> wrappingManagers = ConcurrentHashMap.newKeySet(0);
+	/**
+	 * The managers that return a new object for each call, and whether the native cache
+	 * identifies what is behind it.
+	 */
+	private final Map<CacheManager, Boolean> wrappingManagers = new ConcurrentHashMap<>(0);
 
 	private volatile boolean isRenamed;
 
@@ -38,39 +43,53 @@ public final class HandedOutCaches {
 
 	boolean contains(CacheManager manager, Cache cache) {
 		Kept first = this.latest;
-		if (first != null && first.is(manager, cache)) {
+		Cache plain = CacheInspector.unwrap(cache);
+		if (first != null && first.is(manager, plain)) {
 			return true;
 		}
-		int slot = System.identityHashCode(cache);
+		Object identity = identityOf(manager, plain);
+		if (identity == null) {
+			return false;
+		}
+		int slot = System.identityHashCode(identity);
 		for (Kept known = this.kept.get(slot); known != null; known = this.kept.get(++slot)) {
-			if (known.is(manager, cache)) {
+			if (known.is(manager, identity)) {
 				return true;
 			}
 		}
 		return false;
 	}
 
+	private @Nullable Object identityOf(CacheManager manager, Cache plain) {
+		Boolean hasNativeCache = this.wrappingManagers.isEmpty() ? null : this.wrappingManagers.get(manager);
+		return (hasNativeCache == null) ? plain : hasNativeCache ? CacheInspector.nativeCacheOf(plain) : null;
+	}
+
 	/** Records that a manager has returned a cache for a name. */
-	@SuppressWarnings("ReferenceEquality") // A manager that keeps a cache returns it
-											// again
+	@SuppressWarnings("ReferenceEquality") // Each tenant has its own object
 	void add(CacheManager manager, String requestedName, Cache cache) {
 		boolean hasOtherName = !requestedName.equals(cache.getName());
 		if (hasOtherName && !this.isRenamed) {
 			this.isRenamed = true;
 		}
-		if (!this.wrappingManagers.contains(manager) && manager.getCache(requestedName) == cache) {
-			keep(new Kept(new WeakReference<>(manager), new WeakReference<>(cache)), System.identityHashCode(cache));
+		Cache plain = CacheInspector.unwrap(cache);
+		Cache again = this.wrappingManagers.containsKey(manager) ? null : manager.getCache(requestedName);
+		if (again != null && CacheInspector.unwrap(again) != plain) {
+			this.wrappingManagers.put(manager,
+					CacheInspector.nativeCacheOf(again) == CacheInspector.nativeCacheOf(plain));
 		}
-		else {
-			this.wrappingManagers.add(manager);
-			if (hasOtherName) {
-				this.wrappers.put(manager, cache);
-			}
+		Object identity = identityOf(manager, plain);
+		if (identity != null) {
+			keep(new Kept(new WeakReference<>(manager), new WeakReference<>(identity),
+					(identity != plain) ? plain : null), System.identityHashCode(identity));
+		}
+		else if (hasOtherName) {
+			this.anonymous.put(manager, plain);
 		}
 	}
 
 	private synchronized void keep(Kept added, int firstSlot) {
-		this.kept.values().removeIf((known) -> known.cache.get() == null);
+		this.kept.values().removeIf((known) -> known.identity.get() == null);
 		int slot = firstSlot;
 		while (this.kept.putIfAbsent(slot, added) != null) {
 			slot++;
@@ -83,25 +102,37 @@ public final class HandedOutCaches {
 		return this.isRenamed;
 	}
 
-	/** Returns the caches of a manager, without duplicates. */
-	@SuppressWarnings("ReferenceEquality") // A proxy of a manager may equal its target
-	public List<Cache> of(Object manager) {
-		List<Cache> caches = new ArrayList<>(1);
+	/** Returns the caches of each manager, without duplicates. */
+	public Map<Object, Set<Cache>> byManager() {
+		// A proxy of a manager may equal its target
+		Map<Object, Set<Cache>> caches = new IdentityHashMap<>(2);
 		for (Kept known : this.kept.values()) {
-			Cache cache = known.cache.get();
-			if (cache != null && known.manager.get() == manager && !caches.contains(cache)) {
-				caches.add(cache);
+			Object manager = known.manager.get();
+			Cache cache = (known.decorator != null) ? known.decorator : (Cache) known.identity.get();
+			if (manager != null && cache != null) {
+				caches.computeIfAbsent(manager, (any) -> new LinkedHashSet<>()).add(cache);
 			}
 		}
-		Optional.ofNullable(this.wrappers.get(manager)).ifPresent(caches::add);
+		this.anonymous
+			.forEach((manager, cache) -> caches.computeIfAbsent(manager, (any) -> new LinkedHashSet<>()).add(cache));
 		return caches;
 	}
 
-	private record Kept(WeakReference<CacheManager> manager, WeakReference<Cache> cache) {
+	public List<Cache> of(Object manager) {
+		return new ArrayList<>(byManager().getOrDefault(manager, Set.of()));
+	}
+
+	/**
+	 * A cache of a manager.
+	 *
+	 * @param identity the cache, or the native cache behind the decorator
+	 */
+	private record Kept(WeakReference<CacheManager> manager, WeakReference<Object> identity,
+			@Nullable Cache decorator) {
 
 		@SuppressWarnings("ReferenceEquality") // Each tenant has its own object
-		boolean is(CacheManager otherManager, Cache otherCache) {
-			return this.cache.get() == otherCache && this.manager.get() == otherManager;
+		boolean is(CacheManager otherManager, Object otherIdentity) {
+			return this.identity.get() == otherIdentity && this.manager.get() == otherManager;
 		}
 
 	}

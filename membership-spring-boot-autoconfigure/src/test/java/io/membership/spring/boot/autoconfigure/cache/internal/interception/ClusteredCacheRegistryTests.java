@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.interception;
 
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +11,8 @@ import io.membership.spring.boot.autoconfigure.cache.internal.replication.Receiv
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
@@ -110,6 +113,18 @@ class ClusteredCacheRegistryTests {
 				managerOf(EvictionBroadcastingCache.of("scoped target", target, this.instance.coordinator)));
 		assertThat(this.registry.find("prices"))
 			.containsExactly(new ClusteredCacheRegistry.ManagedCaches("scoped target", List.of(target)));
+	}
+
+	@Test
+	void cachesOfAllManagersBehindAScopedProxyAreFound() {
+		List<Cache> tenants = List.of(new ConcurrentMapCache("prices"), new ConcurrentMapCache("prices"));
+		List<SimpleCacheManager> managers = tenants.stream().map(ClusteredCacheRegistryTests::managerOf).toList();
+		managers.forEach((each) -> this.instance.coordinator.handOut(each, "prices", each.getCache("prices"), null));
+		ProxyFactory scoped = new ProxyFactory(managers.get(0));
+		scoped.addInterface(ScopedObject.class);
+		this.instance.addBean("scoped", scoped.getProxy());
+		assertThat(found("prices")).containsExactlyElementsOf(tenants);
+		Reference.reachabilityFence(managers);
 	}
 
 	@Test

@@ -17,17 +17,17 @@ class CacheInspectorTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void cacheInMemoryTellsWhetherItHasEntries(boolean isCaffeine) {
+	void cacheInMemoryListsItsKeys(boolean isCaffeine) {
 		Cache cache = isCaffeine ? new CaffeineCache("prices", Caffeine.newBuilder().build())
 				: new ConcurrentMapCache("prices");
-		assertThat(CacheInspector.hasEntries(cache)).isFalse();
+		assertThat(CacheInspector.keysOf(cache)).isEmpty();
 		cache.put(1, "old");
-		assertThat(CacheInspector.hasEntries(cache)).isTrue();
+		assertThat(CacheInspector.keysOf(cache)).singleElement().isEqualTo(1);
 	}
 
 	@Test
-	void otherProviderIsNotKnownToHaveEntries() {
-		assertThat(CacheInspector.hasEntries(new NoOpCache("prices"))).isFalse();
+	void otherProviderListsNoKeys() {
+		assertThat(CacheInspector.keysOf(new NoOpCache("prices"))).isNull();
 	}
 
 }

@@ -2,13 +2,17 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -78,7 +82,29 @@ class HandedOutCachesTests {
 	}
 
 	@Test
-	void cacheIsForgottenWhenItsManagerRemovesIt() {
+	void eachCacheBehindSpringsDecoratorIsRemembered() {
+		this.manager.decorator = TransactionAwareCacheDecorator::new;
+		List.of(this.north, this.south).forEach((cache) -> handOut(this.manager, cache));
+		assertThat(this.caches.of(this.manager)).containsExactlyInAnyOrder(this.north, this.south);
+		assertThat(this.caches.contains(this.manager, new TransactionAwareCacheDecorator(this.north))).isTrue();
+	}
+
+	@Test
+	void oneDecoratorOfTheApplicationIsRememberedForEachNativeCache() {
+		this.manager.decorator = (cache) -> new TransactionAwareCacheDecorator(cache) {
+		};
+		List.of(this.north, this.south).forEach((cache) -> cache.put(1, "old"));
+		List.of(this.north, this.south).forEach((cache) -> handOut(this.manager, cache));
+		assertThat(this.caches.contains(this.manager, this.manager.decorator.apply(this.north))).isTrue();
+		assertThat(this.caches.of(this.manager)).hasSize(2)
+			.doesNotContain(this.north, this.south)
+			.allMatch(Cache::invalidate);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void cacheIsForgottenWhenItsManagerRemovesIt(boolean isTransactionAware) {
+		this.manager.decorator = isTransactionAware ? TransactionAwareCacheDecorator::new : UnaryOperator.identity();
 		handOut(this.manager, new ConcurrentMapCache("prices"));
 		this.manager.current = null;
 		await().pollDelay(Duration.ZERO).until(() -> {
@@ -89,7 +115,7 @@ class HandedOutCachesTests {
 
 	private void handOut(ChoosingManager from, Cache cache) {
 		from.current = cache;
-		this.caches.add(from, "prices", cache);
+		this.caches.add(from, "prices", from.decorator.apply(cache));
 	}
 
 	/** Chooses a cache by the caller's context, as a manager for tenants does. */
@@ -97,12 +123,14 @@ class HandedOutCachesTests {
 
 		private @Nullable Cache current;
 
+		private UnaryOperator<Cache> decorator = UnaryOperator.identity();
+
 		private int lookups;
 
 		@Override
 		public @Nullable Cache getCache(String name) {
 			this.lookups++;
-			return this.current;
+			return (this.current != null) ? this.decorator.apply(this.current) : null;
 		}
 
 	}
