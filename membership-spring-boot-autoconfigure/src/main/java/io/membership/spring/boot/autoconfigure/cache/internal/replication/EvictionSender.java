@@ -6,11 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import io.membership.MemberUri;
+import io.membership.ProbeResult;
 import io.membership.messaging.EvictionTopic;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the {@link EvictionLog} to each member over the connections for messages, and
@@ -45,11 +51,21 @@ final class EvictionSender {
 	/** After this time, an error must have lost a request or its outcome. */
 	static final long LOST_REQUEST_MILLIS = TIMEOUT.toMillis() + 2000;
 
+	/**
+	 * How long requests must fail, while the member answers pings, until TCP counts as
+	 * blocked. That takes at least three timeouts.
+	 */
+	static final long BLOCKED_MILLIS = 12_000;
+
+	private static final Logger logger = LoggerFactory.getLogger(EvictionSender.class);
+
 	private final EvictionLog log;
 
 	private final @Nullable EvictionTopic topic;
 
 	private final LongSupplier millis;
+
+	private final Function<MemberUri, CompletableFuture<ProbeResult>> ping;
 
 	private Map<MemberUri, Cursor> cursors = Map.of();
 
@@ -61,7 +77,9 @@ final class EvictionSender {
 	 * Creates a sender.
 	 * @param topic the topic, or {@code null} for a node that can only publish events
 	 */
-	EvictionSender(EvictionLog log, @Nullable EvictionTopic topic, LongSupplier millis) {
+	EvictionSender(EvictionLog log, @Nullable EvictionTopic topic, LongSupplier millis,
+			Function<MemberUri, CompletableFuture<ProbeResult>> ping) {
+		this.ping = ping;
 		this.log = log;
 		this.topic = topic;
 		this.millis = millis;
@@ -131,15 +149,38 @@ final class EvictionSender {
 			}
 			if (reply == null || reply.position() > this.log.last()) {
 				cursor.onFailure(now);
-				return;
 			}
-			cursor.onReply(reply.position(), this.log.lastBefore(sentAt - reply.memberMillis() - JOIN_MARGIN_MILLIS));
-			if (!cursor.isDue(now)) {
-				return;
+			else {
+				cursor.onReply(reply.position(),
+						this.log.lastBefore(sentAt - reply.memberMillis() - JOIN_MARGIN_MILLIS));
 			}
-			next = cursor.beginRequest(now);
+			if (content != null) {
+				cursor.blockedMillis = 0;
+			}
+			next = cursor.isDue(now) ? cursor.beginRequest(now) : null;
 		}
-		send(List.of(next), now);
+		if (next != null) {
+			send(List.of(next), now);
+		}
+		else if (content == null && !cursor.isReportedAsBlocked) {
+			// A member that has crashed, hangs or is cut off answers no ping either
+			long lost = Math.min(now - sentAt, TIMEOUT.toMillis()) + RETRY_DELAY_MILLIS;
+			Future<?> unused = this.ping.apply(cursor.member).thenAccept((result) -> onPinged(cursor, result, lost));
+		}
+	}
+
+	private void onPinged(Cursor cursor, ProbeResult result, long lostMillis) {
+		synchronized (this) {
+			cursor.blockedMillis = (result instanceof ProbeResult.Alive) ? cursor.blockedMillis + lostMillis : 0;
+			if (cursor.blockedMillis < BLOCKED_MILLIS || cursor.isReportedAsBlocked) {
+				return;
+			}
+			cursor.isReportedAsBlocked = true;
+		}
+		logger
+			.warn("A member gets its cache evictions as events, because it answers over UDP but not over TCP: member={}. "
+					+ "Events are slower, and a burst of evictions clears its caches. Open its TCP port {} for the other "
+					+ "instances in the firewall or network policy.", cursor.member, cursor.member.port());
 	}
 
 	/** Returns the sequence after which some member needs the evictions as events. */
@@ -227,6 +268,11 @@ final class EvictionSender {
 
 		private @Nullable Long failedAt;
 
+		/** For how long requests have failed although the member has answered pings. */
+		private long blockedMillis;
+
+		private volatile boolean isReportedAsBlocked;
+
 		Cursor(EvictionTopic.Receiver receiver, long firstEventAfter) {
 			this.member = receiver.uri();
 			this.bootId = receiver.bootId();
@@ -244,9 +290,7 @@ final class EvictionSender {
 		}
 
 		boolean lacksEvictions() {
-			EvictionLog evictions = EvictionSender.this.log;
-			return this.isRunning && this.hasConnection
-					&& Math.max(this.position, evictions.dropped()) < evictions.last();
+			return this.isRunning && this.hasConnection && this.position < EvictionSender.this.log.last();
 		}
 
 		boolean isDue(long now) {

@@ -131,6 +131,21 @@ class EvictionLogTests {
 	}
 
 	@Test
+	void reportsOfManyCachesAreSplitAmongBatches() {
+		List<String> caches = IntStream.range(0, 20_000).mapToObj((tenant) -> "prices-" + tenant).toList();
+		caches.forEach((cache) -> append(cache, 0));
+		this.log.expire(30_000);
+		List<String> reported = new ArrayList<>();
+		for (long position = 0; position < this.log.last();) {
+			EvictionBatch batch = this.log.batchAfter(position, 0, 30_000);
+			assertThat(batch.skipped().size()).isBetween(1, 16_384);
+			batch.skipped().forEach((report) -> reported.add(report.cache()));
+			position = batch.last();
+		}
+		assertThat(reported.equals(caches)).as("each cache is reported once, in order").isTrue();
+	}
+
+	@Test
 	void batchCarriesTheTracesOfItsEvictions() {
 		TraceHeaders trace = new TraceHeaders(Map.of("traceparent", "00-1-2-01"), true);
 		this.log.append("prices", "i1", trace, 0);

@@ -1,15 +1,24 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.replication;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
+import io.membership.ProbeResult;
+import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests for {@link EvictionSender}. */
+@ExtendWith(OutputCaptureExtension.class)
 class EvictionSenderTests {
 
 	private final EvictionLog log = new EvictionLog(7);
@@ -18,7 +27,10 @@ class EvictionSenderTests {
 
 	private long now;
 
-	private final EvictionSender sender = new EvictionSender(this.log, this.members.topic, () -> this.now);
+	private ProbeResult pingResult = new ProbeResult.Alive(Duration.ZERO);
+
+	private final EvictionSender sender = new EvictionSender(this.log, this.members.topic, () -> this.now,
+			(member) -> CompletableFuture.completedFuture(this.pingResult));
 
 	@Test
 	void nothingIsSentWithoutEvictions() {
@@ -129,14 +141,12 @@ class EvictionSenderTests {
 	}
 
 	@Test
-	void droppedEvictionsAreSentAsReportsWithTheNextEviction() {
+	void droppedEvictionsAreSentAsReportsWithoutAFurtherEviction() {
 		evict(2);
 		pass(30_000);
 		this.log.expire(this.now);
 		this.members.setConnected("a");
 		pass(0);
-		assertThat(this.members.requests).isEmpty();
-		evict(1);
 		this.members.take("a").reply(0);
 		assertThat(this.members.take("a").batch().skipped())
 			.containsExactly(new EvictionReport("prices", 7, 2, 30_000));
@@ -328,10 +338,43 @@ class EvictionSenderTests {
 		assertThat(this.sender.hasUnconfirmed()).isTrue();
 	}
 
+	@ParameterizedTest
+	@ValueSource(longs = { 0, 5000 })
+	void memberThatAnswersOnlyPingsIsLoggedOnce(long millisUntilFailure, CapturedOutput output) {
+		String member = "blocked" + millisUntilFailure;
+		connect(member);
+		evict(1);
+		fail(member, 2, millisUntilFailure);
+		assertThat(output).doesNotContain("member=" + member);
+		fail(member, 50, millisUntilFailure);
+		assertThat(output).containsOnlyOnce("but not over TCP: member=" + member + ":3301");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "silent", "refusing", "recovering", "paused" })
+	void memberWhoseRequestsFailForAnotherReasonIsNotLogged(String member, CapturedOutput output) {
+		connect(member);
+		evict(1);
+		fail(member, 2, member.equals("paused") ? 60_000 : 5000);
+		if (member.equals("silent")) {
+			this.pingResult = new ProbeResult.NoResponse();
+			fail(member, 5, 5000);
+		}
+		else if (!member.equals("paused")) {
+			this.members.take(member)
+				.onDone()
+				.accept(member.equals("refusing") ? new byte[0] : new Reply(1, 0).encode());
+			pass(500);
+			fail(member, 2, 5000);
+		}
+		assertThat(output).doesNotContain("member=" + member);
+	}
+
 	@Test
 	void nodeWithoutTheTopicPublishesEverything() {
 		evict(1);
-		EvictionSender withoutTopic = new EvictionSender(this.log, null, () -> this.now);
+		EvictionSender withoutTopic = new EvictionSender(this.log, null, () -> this.now,
+				(member) -> CompletableFuture.completedFuture(this.pingResult));
 		withoutTopic.sendDue();
 		assertThat(withoutTopic.eventsNeededAfter()).isZero();
 	}
@@ -351,6 +394,14 @@ class EvictionSenderTests {
 		for (String name : names) {
 			this.members.take(name).reply(0);
 			this.members.take(name).reply(1);
+		}
+	}
+
+	private void fail(String member, int requests, long millisUntilFailure) {
+		for (int i = 0; i < requests; i++) {
+			this.now += millisUntilFailure;
+			this.members.take(member).fail();
+			pass(500);
 		}
 	}
 
