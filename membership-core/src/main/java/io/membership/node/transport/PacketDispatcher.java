@@ -30,11 +30,14 @@ public final class PacketDispatcher {
 
 	private final PeerAddressLearner addressLearner;
 
+	private final UnroutableHostWarning unroutableHostWarning;
+
 	private final ReadableMemberList memberList;
 
 	public PacketDispatcher(Supplier<SwimProtocol> protocol, BooleanSupplier isTarantoolMode, NodeEncryption encryption,
 			TcpFallback tcpFallback, LifelineHandshake lifelines, AddressBook addressBook,
-			PeerAddressLearner addressLearner, ReadableMemberList memberList) {
+			PeerAddressLearner addressLearner, UnroutableHostWarning unroutableHostWarning,
+			ReadableMemberList memberList) {
 		this.protocol = protocol;
 		this.isTarantoolMode = isTarantoolMode;
 		this.encryption = encryption;
@@ -42,6 +45,7 @@ public final class PacketDispatcher {
 		this.lifelines = lifelines;
 		this.addressBook = addressBook;
 		this.addressLearner = addressLearner;
+		this.unroutableHostWarning = unroutableHostWarning;
 		this.memberList = memberList;
 	}
 
@@ -52,11 +56,12 @@ public final class PacketDispatcher {
 	}
 
 	void dispatch(Message message, InetSocketAddress from, boolean byTcp, int length) {
+		MemberUri self = this.memberList.self().uri();
 		if (message.sender() != null) {
+			this.unroutableHostWarning.onMessage(self, message.sender(), from.getAddress());
 			this.tcpFallback.onReceived(message, from, this.addressBook.cachedAddress(message.sender()), byTcp);
 			this.encryption.recordCipher(message.sender());
 		}
-		MemberUri self = this.memberList.self().uri();
 		this.addressLearner.learn(message, from, self);
 		if (self.equals(message.sender()) && from.getPort() != 0) {
 			this.protocol.get().inbox().receiveFromOwnUri(message, MemberUri.of(from), length);

@@ -66,7 +66,7 @@ public final class ListPropertyParser {
 	 * Returns this node's advertised port. It is used for seeds and allowed members that
 	 * are written without a port.
 	 */
-	private static int ownPort(MembershipProperties properties) {
+	static int ownPort(MembershipProperties properties) {
 		return Objects.requireNonNullElse(properties.getAdvertise().getPort(), properties.getPort());
 	}
 

@@ -36,8 +36,8 @@ import org.springframework.util.ObjectUtils;
 /**
  * Detects properties that have no effect because their names are wrong: typos and
  * synonyms of known names, unknown names inside a known group, and values that are
- * assigned to a group. Other names under {@code membership} are ignored, because they may
- * belong to the application or be service variables that Kubernetes injects.
+ * assigned to a group. Other names under {@code membership} may belong to the
+ * application, so {@link UnknownPropertyLogger} only lists them.
  */
 public final class PropertyNameChecker {
 
@@ -153,6 +153,7 @@ public final class PropertyNameChecker {
 	 */
 	public void check(ConfigurableEnvironment environment) {
 		check(environment.getPropertySources()).forEach(logger::warn);
+		new UnknownPropertyLogger(this::isUnrelated).log(environment.getPropertySources());
 	}
 
 	public Set<String> check(Iterable<PropertySource<?>> sources) {
@@ -163,9 +164,7 @@ public final class PropertyNameChecker {
 				for (String name : enumerable.getPropertyNames()) {
 					String remedy = remedy(name, source);
 					if (remedy != null) {
-						warnings.add("Property '"
-								+ PropertyValueInspector.escapeInvisible(EMBEDDED_VALUE.matcher(name).replaceFirst(""))
-								+ "' is unknown and is ignored. " + remedy);
+						warnings.add("Property '" + withoutValue(name) + "' is unknown and is ignored. " + remedy);
 					}
 				}
 			}
@@ -212,6 +211,21 @@ public final class PropertyNameChecker {
 			.max(Comparator.comparingInt((group) -> group.name().length()))
 			.map((group) -> "Use " + oneOf(namesIn(group.name())) + ".")
 			.orElse(null);
+	}
+
+	/** Returns the part of a name that may be logged. */
+	static String withoutValue(String name) {
+		return PropertyValueInspector.escapeInvisible(EMBEDDED_VALUE.matcher(name).replaceFirst(""));
+	}
+
+	/** Returns whether a name is neither known nor similar to a known name. */
+	private boolean isUnrelated(String name, PropertySource<?> source) {
+		String lowerCase = name.toLowerCase(Locale.ROOT);
+		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
+		return !this.known.isEmpty() && !isKnown(lowerCase, isVariable)
+				&& !(isVariable && KUBERNETES_SERVICE_VARIABLE.matcher(lowerCase).matches())
+				&& this.groups.stream().noneMatch((group) -> group.matches(lowerCase, isVariable))
+				&& remedy(name, source) == null;
 	}
 
 	boolean isKnown(String lowerCase, boolean isVariable) {

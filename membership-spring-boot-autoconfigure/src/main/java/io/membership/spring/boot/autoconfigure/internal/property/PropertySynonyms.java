@@ -7,26 +7,34 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that the SWIM paper, Tarantool, memberlist and ScaleCube use for this
- * library's settings.
+ * The names that the core's builder, the SWIM paper, Tarantool and other libraries use
+ * for the starter's properties.
  */
 final class PropertySynonyms {
 
 	private static final Pattern DECORATION = Pattern
-		.compile("^" + PropertyNameChecker.PREFIX + "(?:options|opts)?|(?:seconds|millis|ms)$");
+		.compile("^" + PropertyNameChecker.PREFIX + "(?:options|opts)?|(?:seconds|millis|ms|\\d+)$");
 
-	private static final Map<String, Set<String>> SYNONYMS = Map.of("indirect-probes",
-			Set.of("k", "numfailuredetectionsubgroups", "failuredetectionsubgroups", "subgroups", "subgroupsize",
-					"indirectchecks", "pingreqmembers"),
-			"max-packet-size", Set.of("mtu", "packetsize", "udpbuffersize"), "protocol-period",
-			Set.of("t", "tprime", "period", "protocolperiod", "probeinterval", "pinginterval"), "ack-timeout",
-			Set.of("acktimeout", "pingtimeout", "probetimeout"), "suspect-timeout",
-			Set.of("suspecttimeout", "suspiciontimeout"), "suspicion-enabled", Set.of("suspiciousness"),
-			"anti-entropy-period", Set.of("antientropyperiod", "pushpullinterval", "syncinterval"), "gossip-period",
-			Set.of("gossipinterval"), "encryption.key", Set.of("encryptionkey", "cookie", "clustercookie", "secretkey"),
-			"advertise.host", Set.of("advertiseuri", "advertiseaddr"));
+	private static final Map<String, Set<String>> SYNONYMS = Map.ofEntries(
+			synonyms("indirect-probes", "k", "numfailuredetectionsubgroups", "failuredetectionsubgroups", "subgroups",
+					"subgroupsize", "indirectchecks", "pingreqmembers"),
+			synonyms("max-packet-size", "mtu", "packetsize", "udpbuffersize"),
+			synonyms("protocol-period", "t", "tprime", "period", "probeinterval", "pinginterval"),
+			synonyms("ack-timeout", "pingtimeout", "probetimeout"), synonyms("suspect-timeout", "suspiciontimeout"),
+			synonyms("suspicion-enabled", "suspiciousness"),
+			synonyms("anti-entropy-period", "pushpullinterval", "syncinterval"),
+			synonyms("gossip-period", "gossipinterval"),
+			synonyms("encryption.key", "encryptionkey", "cookie", "clustercookie", "secretkey"),
+			synonyms("advertise.host", "advertiseuri", "advertiseaddr", "advertiseaddress", "advertisedaddress"),
+			synonyms("address", "bindaddress", "bindaddr", "bindhost"), synonyms("port", "bindport"),
+			synonyms("seeds", "seednodes", "seedmembers"), synonyms("lifelines.enabled", "lifelines"),
+			synonyms("messages.allow-unprotected", "allowunprotectedmessages"));
 
 	private PropertySynonyms() {
+	}
+
+	private static Map.Entry<String, Set<String>> synonyms(String property, String... names) {
+		return Map.entry(property, Set.of(names));
 	}
 
 	/**
