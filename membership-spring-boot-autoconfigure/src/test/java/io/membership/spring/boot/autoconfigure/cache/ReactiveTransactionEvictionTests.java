@@ -33,6 +33,7 @@ import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -139,6 +140,36 @@ class ReactiveTransactionEvictionTests {
 			commit(context).complete(null);
 			begin(context, (fares) -> fares.find(KEY).then(fares.evictNever(KEY))).join();
 			assertThat(entries(context)).containsEntry(KEY, "loaded");
+		});
+	}
+
+	@Test
+	void callsShareTheSynchronizationOfTheirOwnTransaction() {
+		this.runner.run((context) -> {
+			commit(context).complete(null);
+			TransactionalOperator inner = TransactionalOperator.create(context.getBean(PausingTransactionManager.class),
+					new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW));
+			Mono<String> reload = Mono.fromRunnable(() -> entries(context).putAll(Map.of(1, "old", 2, "old")));
+			Mono<String> state = TransactionSynchronizationManager.forCurrentTransaction()
+				.map((manager) -> manager.getSynchronizations().size() + " " + entries(context).keySet());
+			assertThat(begin(context,
+					(fares) -> fares.evict(1)
+						.then(inner.transactional(fares.evict(2).then(reload)))
+						.then(fares.evict(3))
+						.then(state)))
+				.isCompletedWithValue("1 [1]");
+			assertThat(entries(context)).isEmpty();
+		});
+	}
+
+	/** The method may have committed a transaction of its own. */
+	@Test
+	void evictionBeforeTheMethodIsRepeatedBeforeTheCallersTransactionEnds() {
+		this.runner.run((context) -> {
+			Mono<String> eviction = context.getBean(Fares.class).evictEarly(KEY);
+			entries(context).put(KEY, "old");
+			assertThat(begin(context, (fares) -> eviction)).isNotDone();
+			assertThat(entries(context)).isEmpty();
 		});
 	}
 
