@@ -52,7 +52,9 @@ public final class UnroutableHostWarning {
 		}
 	}
 
-	/** Warns about a loopback host as soon as a member on another host sends a message. */
+	/**
+	 * Warns about a loopback host as soon as a member on another host sends a message.
+	 */
 	void onMessage(MemberUri self, MemberUri sender, InetAddress source) {
 		if (!self.equals(this.self)) {
 			this.self = self;

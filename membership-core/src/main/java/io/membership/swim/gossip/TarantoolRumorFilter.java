@@ -48,7 +48,8 @@ public final class TarantoolRumorFilter {
 		Message filtered = message;
 		if (!message.rumors().isEmpty()) {
 			List<Rumor> allowed = filter(to, message.rumors(), true);
-			filtered = message.withRumors(answersJavaNode(to, message) ? allowed : this.payloadLimit.apply(to, allowed));
+			filtered = message
+				.withRumors(answersJavaNode(to, message) ? allowed : this.payloadLimit.apply(to, allowed));
 		}
 		return message.entries().isEmpty() ? filtered
 				: filtered.withEntries(this.payloadLimit.apply(to, filter(to, message.entries(), false)));

@@ -14,6 +14,7 @@ import com.jayway.jsonpath.JsonPath;
 import io.membership.MembershipOptions;
 import io.membership.MembershipPreset;
 import io.membership.spring.boot.autoconfigure.PropertyDocTableGenerator.Property;
+import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings.OutlierDetection;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.BeanWrapperImpl;
@@ -93,6 +94,16 @@ class ConfigurationMetadataTests {
 		assertThat(properties.getMaxDatagramsPerSource()).isEqualTo(lan.maxDatagramsPerSource());
 	}
 
+	/** The fields have no initial values, so that a service can inherit the settings. */
+	@Test
+	void documentedOutlierDefaultsAreTheRealOnes() throws IOException {
+		Map<String, String> defaults = new TreeMap<>();
+		properties().forEach((property) -> defaults.put(property.name(), property.defaultValue()));
+		assertThat(new Binder(new MapConfigurationPropertySource(defaults))
+			.bind("membership.discovery.outlier-detection", OutlierDetection.class)
+			.get()).isEqualTo(OutlierDetection.DEFAULTS);
+	}
+
 	/**
 	 * Spring Boot's annotation processor omits a default from the metadata if the field
 	 * is initialized with a constant of another class. This test detects such omissions.
@@ -147,6 +158,9 @@ class ConfigurationMetadataTests {
 	}
 
 	private static String text(Object value) {
+		if (value instanceof List<?> elements) {
+			return StringUtils.collectionToDelimitedString(elements, ", ");
+		}
 		return (value != null) ? value.toString() : "";
 	}
 

@@ -25,7 +25,10 @@ public final class SelfSeedWarning {
 	}
 
 	public static void check(MembershipProperties properties) {
-		List<String> seeds = properties.getSeeds().stream().map((seed) -> seed.trim().toLowerCase(Locale.ROOT)).toList();
+		List<String> seeds = properties.getSeeds()
+			.stream()
+			.map((seed) -> seed.trim().toLowerCase(Locale.ROOT))
+			.toList();
 		int port = ListPropertyParser.ownPort(properties);
 		if (!seeds.isEmpty() && LOOPBACK_HOSTS.containsAll(seeds) && port != MembershipBuilder.DEFAULT_PORT
 				&& !properties.isPortAutoIncrement()) {

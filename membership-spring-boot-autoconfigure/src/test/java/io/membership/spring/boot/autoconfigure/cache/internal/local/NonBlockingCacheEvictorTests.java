@@ -76,9 +76,8 @@ class NonBlockingCacheEvictorTests {
 	@ValueSource(booleans = { true, false })
 	void cachesAreCalledOnAnotherThreadOnlyIfOneOfThemMayBlock(boolean mayBlock) {
 		CompletableFuture<Thread> thread = new CompletableFuture<>();
-		evict(
-				List.of(step(target("prices", 1), false, (entries) -> thread.complete(Thread.currentThread())),
-						step(target("offers", 1), mayBlock, this::note)));
+		evict(List.of(step(target("prices", 1), false, (entries) -> thread.complete(Thread.currentThread())),
+				step(target("offers", 1), mayBlock, this::note)));
 		assertThat(thread.join().equals(Thread.currentThread())).isEqualTo(!mayBlock);
 	}
 
@@ -124,8 +123,9 @@ class NonBlockingCacheEvictorTests {
 				removedBeforeTheReturn.add(key);
 			}
 		})).toList());
-		assertThat(IntStream.range(0, 10_000).boxed()).allMatch((key) -> this.evictor
-			.isOverdue(target("cache" + key % 4, key)) || removedBeforeTheReturn.contains(key));
+		assertThat(IntStream.range(0, 10_000).boxed())
+			.allMatch((key) -> this.evictor.isOverdue(target("cache" + key % 4, key))
+					|| removedBeforeTheReturn.contains(key));
 		assertThat(this.evictor.hasOverdue()).isTrue();
 	}
 
@@ -189,8 +189,7 @@ class NonBlockingCacheEvictorTests {
 	@Test
 	void entryCanBeEvictedAgainAfterItsRemoval() {
 		this.evictor.close();
-		List.of(1, 1)
-			.forEach((key) -> evict(List.of(step(target("prices", key), true, this::note))));
+		List.of(1, 1).forEach((key) -> evict(List.of(step(target("prices", key), true, this::note))));
 		assertThat(this.calls).containsExactly("prices/1", "prices/1");
 		assertThat(this.evictor.hasOverdue()).isFalse();
 	}
