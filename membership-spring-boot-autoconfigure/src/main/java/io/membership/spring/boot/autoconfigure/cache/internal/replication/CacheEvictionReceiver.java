@@ -10,6 +10,7 @@ import io.membership.TopicRegistration;
 import io.membership.node.MembershipFacade;
 import io.membership.node.listeners.InternalListener;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
+import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,8 @@ public final class CacheEvictionReceiver
 	private final EvictionInbox inbox;
 
 	private final EvictionSummaryPublisher summaries;
+
+	private final LogThrottle refusalLog = new LogThrottle(logger);
 
 	private volatile @Nullable ClassLoader classLoader;
 
@@ -77,7 +80,8 @@ public final class CacheEvictionReceiver
 	private byte[] respond(ReceivedMessage request) {
 		EvictionBatch batch = EvictionRequestCodec.decode(request.content());
 		if (batch == null) {
-			logger.debug("Refusing evictions that cannot be read: sender={}", request.sender());
+			this.refusalLog.log(logger.atInfo(), "Refused evictions that are unreadable or too large: sender={}",
+					request.sender());
 			return new byte[0];
 		}
 		return this.inbox.onRequest(request.sender(), batch).encode();

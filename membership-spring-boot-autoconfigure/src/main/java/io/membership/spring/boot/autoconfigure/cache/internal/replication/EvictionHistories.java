@@ -30,6 +30,12 @@ public final class EvictionHistories {
 	/** The number of pairs at which sources expire regardless of their age. */
 	static final int MAX_PAIRS = 2 * MAX_KEPT;
 
+	/** A name of this length counts as part of its pair. */
+	private static final int SHORT_NAME_LENGTH = 64;
+
+	/** The further characters that all names can gain between two expiries. */
+	private static final int MAX_EXCESS_LENGTH = 1 << 20;
+
 	private final Map<String, EvictionHistory> byCache = new HashMap<>();
 
 	private final Set<String> incomplete = new TreeSet<>();
@@ -45,6 +51,14 @@ public final class EvictionHistories {
 	private long expiredAt;
 
 	private int pairs;
+
+	/** Rises while pairs with gaps cannot expire, so that expiries stay rare. */
+	private int maxPairs = MAX_PAIRS;
+
+	private int addedExcessLength;
+
+	/** The time of the latest eviction from any cache whose history is not kept. */
+	private long droppedTime = Long.MIN_VALUE;
 
 	public EvictionHistories(long startMillis) {
 		this.startMillis = startMillis;
@@ -89,6 +103,14 @@ public final class EvictionHistories {
 				: open(report, now).skip(report, now);
 	}
 
+	/** Like {@link #skip}, but records only that some cache had an eviction. */
+	synchronized OptionalLong omit(EvictionReport report, long now) {
+		long time = now - report.ageMillis();
+		this.droppedTime = Math.max(this.droppedTime, time);
+		return isApplied(report.cache(), report.source(), report.number()) ? OptionalLong.empty()
+				: OptionalLong.of(time);
+	}
+
 	synchronized boolean isApplied(String cache, long source, long number) {
 		EvictionHistory history = this.byCache.get(cache);
 		return (history != null && history.isApplied(source, number)) || isExpired(cache, source, number);
@@ -107,7 +129,14 @@ public final class EvictionHistories {
 		if (history != null && history.contains(report.source())) {
 			return history;
 		}
-		if (this.pairs >= MAX_PAIRS || now - this.expiredAt >= EXPIRY_MILLIS) {
+		if (report.cache().length() > EvictionEvent.MAX_BYTES) {
+			// Only requests can name this cache, and their position reveals any gap
+			this.droppedTime = now;
+			return new EvictionHistory(report.cache(), this.startMillis);
+		}
+		this.addedExcessLength += (history == null) ? excessLength(report.cache()) : 0;
+		if (this.pairs >= this.maxPairs || this.addedExcessLength > MAX_EXCESS_LENGTH
+				|| now - this.expiredAt >= EXPIRY_MILLIS) {
 			expire(now);
 		}
 		history = this.byCache.computeIfAbsent(report.cache(), (name) -> new EvictionHistory(name, this.startMillis));
@@ -115,6 +144,10 @@ public final class EvictionHistories {
 				Objects.requireNonNullElse(this.expired.remove(hashOf(report.cache(), report.source())), 0L));
 		this.pairs++;
 		return history;
+	}
+
+	private static int excessLength(String cache) {
+		return Math.max(0, cache.length() - SHORT_NAME_LENGTH);
 	}
 
 	/**
@@ -125,18 +158,26 @@ public final class EvictionHistories {
 		long learnedBefore = (this.pairs >= MAX_PAIRS) ? Long.MAX_VALUE : now - EXPIRY_MILLIS;
 		int perCache = Math.max(1,
 				Math.min(EvictionHistory.OLDER_SOURCES, MAX_KEPT / Math.max(1, this.byCache.size())));
-		List<EvictionHistory> latestFirst = this.byCache.values()
+		List<Map.Entry<Long, EvictionHistory>> latestFirst = this.byCache.values()
 			.stream()
-			.sorted(Comparator.comparingLong(EvictionHistory::latestTime).reversed())
+			.map((history) -> Map.entry(history.latestTime(), history))
+			.sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
 			.toList();
 		this.pairs = 0;
+		long excessLength = 0;
 		for (int i = 0; i < latestFirst.size(); i++) {
-			EvictionHistory history = latestFirst.get(i);
-			history.expire((i < MAX_KEPT) ? perCache : 0, learnedBefore,
+			EvictionHistory history = latestFirst.get(i).getValue();
+			int excess = excessLength(history.cache());
+			excessLength += excess;
+			boolean isKept = i < MAX_KEPT && (excess == 0 || excessLength <= MAX_EXCESS_LENGTH / 2);
+			this.droppedTime = isKept ? this.droppedTime : Math.max(this.droppedTime, latestFirst.get(i).getKey());
+			history.expire(isKept ? perCache : 0, isKept ? learnedBefore : Long.MAX_VALUE,
 					(source, number) -> this.expired.put(hashOf(history.cache(), source), number));
 			this.pairs += history.size();
 		}
 		this.byCache.values().removeIf((history) -> history.size() == 0);
+		this.maxPairs = Math.max(MAX_PAIRS, this.pairs + MAX_KEPT / 2);
+		this.addedExcessLength = 0;
 	}
 
 	/**
@@ -163,9 +204,17 @@ public final class EvictionHistories {
 		}
 	}
 
+	/** Returns whether an eviction or an earlier one of its source is still expected. */
+	synchronized boolean isUnsettled(EvictionReport report) {
+		EvictionHistory history = this.byCache.get(report.cache());
+		return history != null && history.isUnsettled(report);
+	}
+
+	/** Returns the latest time at which a cache may have had an eviction. */
 	synchronized OptionalLong latestTimeOf(String cache) {
 		EvictionHistory history = this.byCache.get(cache);
-		return (history != null) ? OptionalLong.of(history.latestTime()) : OptionalLong.empty();
+		long time = Math.max(this.droppedTime, (history != null) ? history.latestTime() : Long.MIN_VALUE);
+		return (time > Long.MIN_VALUE) ? OptionalLong.of(time) : OptionalLong.empty();
 	}
 
 	/**

@@ -116,6 +116,11 @@ final class EvictionHistory {
 		return known != null && known.isApplied(number);
 	}
 
+	boolean isUnsettled(EvictionReport report) {
+		SourceNumbers known = this.sources.get(report.source());
+		return known != null && known.settled < report.number();
+	}
+
 	private SourceNumbers update(EvictionReport report, long now) {
 		SourceNumbers source = this.sources.computeIfAbsent(report.source(), SourceNumbers::new);
 		if (report.number() > source.latest) {

@@ -26,7 +26,18 @@ public final class EvictionRequestCodec {
 
 	private static final byte LIST = 2;
 
+	/** The most that the {@link EvictionLog} of any release puts into a batch. */
+	private static final int MAX_EVICTIONS = 4096;
+
+	/** Exceeds the keys of a full batch, by {@link CacheKeyCodec#sizeOf}. */
+	private static final int MAX_KEYS_SIZE = 384 << 10;
+
+	/** Exceeds the headers of the eight traces that a batch can carry. */
+	private static final int MAX_TRACES_LENGTH = 64 << 10;
+
 	private ByteBuffer buffer;
+
+	private int keysSize;
 
 	private EvictionRequestCodec(ByteBuffer buffer) {
 		this.buffer = buffer;
@@ -76,7 +87,11 @@ public final class EvictionRequestCodec {
 		return this.buffer;
 	}
 
-	/** Returns {@code null} for a request that is malformed or has another version. */
+	/**
+	 * Returns {@code null} for a request that is malformed, has another version, or has
+	 * more than any release sends. Names and skipped evictions have no limit here,
+	 * because release {@code d8db571c} has none, and repeats a refused request.
+	 */
 	static @Nullable EvictionBatch decode(byte[] request) {
 		try {
 			return new EvictionRequestCodec(ByteBuffer.wrap(request)).readBatch();
@@ -97,12 +112,13 @@ public final class EvictionRequestCodec {
 			skipped.add(new EvictionReport(readText(), source, readNumber(), readNumber()));
 		}
 		int count = readCount();
-		Assert.isTrue(count <= last - after, "The batch has too many evictions");
+		Assert.isTrue(count <= Math.min(last - after, MAX_EVICTIONS), "The batch has too many evictions");
 		List<Eviction> evictions = new ArrayList<>();
 		for (long sequence = last - count + 1; sequence <= last; sequence++) {
 			evictions.add(new Eviction(sequence, readText(), readNumber(), readKey(1)));
 		}
-		return new EvictionBatch(source, after, last, skipped, evictions, traces);
+		return new EvictionBatch(source, after, last, skipped, evictions,
+				(traces.length() <= MAX_TRACES_LENGTH) ? traces : "");
 	}
 
 	private @Nullable Object readKey(int depth) {
@@ -110,8 +126,11 @@ public final class EvictionRequestCodec {
 		if (type == WHOLE_CACHE && depth == 1) {
 			return null;
 		}
-		if (type == TEXT) {
-			return readText();
+		String text = (type == TEXT) ? readText() : null;
+		this.keysSize += CacheKeyCodec.sizeOf(text);
+		Assert.isTrue(this.keysSize <= MAX_KEYS_SIZE, "The keys are too large");
+		if (text != null) {
+			return text;
 		}
 		Assert.isTrue(type == LIST && depth <= CacheKeyCodec.MAX_DEPTH, "The key is malformed");
 		List<@Nullable Object> parts = new ArrayList<>();

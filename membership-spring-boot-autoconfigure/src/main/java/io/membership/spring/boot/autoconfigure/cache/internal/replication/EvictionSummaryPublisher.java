@@ -157,8 +157,11 @@ public final class EvictionSummaryPublisher implements MembershipListener, Inter
 			while (reports.size() > 1 && !fits(EvictionReport.summaryOf(reports))) {
 				reports = reports.subList(0, reports.size() * 3 / 4);
 			}
-			this.node.publish(EvictionEvent.NAME, EvictionReport.summaryOf(reports));
-			countSummary();
+			// A request can bring a name that fits in no event
+			if (reports.size() > 1 || fits(EvictionReport.summaryOf(reports))) {
+				this.node.publish(EvictionEvent.NAME, EvictionReport.summaryOf(reports));
+				countSummary();
+			}
 			reports.forEach((report) -> this.histories.markReported(report, now));
 			rest = rest.subList(reports.size(), rest.size());
 		}

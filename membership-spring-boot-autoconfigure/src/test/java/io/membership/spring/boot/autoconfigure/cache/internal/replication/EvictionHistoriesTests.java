@@ -158,8 +158,48 @@ class EvictionHistoriesTests {
 	void onlyTheCachesWithTheLatestEvictionsAreKeptAtTheLimit() {
 		IntStream.rangeClosed(0, 65_536).forEach((cache) -> this.histories.settle(report("c" + cache, 7, 1), cache));
 		assertThat(this.histories.size()).isEqualTo(32_769);
-		assertThat(this.histories.latestTimeOf("c32767")).isEmpty();
-		assertThat(this.histories.latestTimeOf("c32768")).isPresent();
+		assertThat(this.histories.latestTimeOf("c0")).as("the latest time that was dropped").hasValue(32_767);
+		assertThat(this.histories.latestTimeOf("c32768")).hasValue(32_768);
+	}
+
+	@Test
+	void onlyTheLatestOfManyLongNamesAreKept() {
+		this.histories.settle(report("prices", 7, 1), 0);
+		settleLongNames(18);
+		assertThat(this.histories.summary(100, 100)).map((report) -> report.cache().replace("n", ""))
+			.containsExactly("18", "17", "16", "15", "14", "13", "12", "11", "10", "prices");
+	}
+
+	@Test
+	void cacheWithoutAHistoryMayHaveHadTheLatestEvictionThatWasDropped() {
+		settleLongNames(18);
+		assertThat(this.histories.latestTimeOf("prices")).hasValue(9);
+	}
+
+	private void settleLongNames(int count) {
+		IntStream.rangeClosed(1, count).forEach((i) -> this.histories.settle(report("n".repeat(60_000) + i, 7, 1), i));
+	}
+
+	@Test
+	void nameThatFitsInNoPacketIsNotKeptButItsSkippedEvictionIsReported() {
+		String name = "n".repeat(65_508);
+		assertThat(this.histories.skip(report(name, 7, 1), 100)).hasValue(100);
+		assertThat(this.histories.isEmpty()).isTrue();
+		assertThat(this.histories.latestTimeOf(name)).hasValue(100);
+	}
+
+	@Test
+	void omittedEvictionIsReportedUnlessItIsAppliedAndCountsForAllCaches() {
+		this.histories.settle(report("prices", 7, 1), 0);
+		assertThat(this.histories.omit(report("prices", 7, 1), 100)).isEmpty();
+		assertThat(this.histories.omit(new EvictionReport("prices", 7, 2, 300), 1000)).hasValue(700);
+		assertThat(this.histories.latestTimeOf("offers")).hasValue(700);
+	}
+
+	@Test
+	void gapsThatCannotExpireAreNotSearchedForEachFurtherSource() {
+		LongStream.rangeClosed(0, 65_536).forEach((source) -> this.histories.learn(report("prices", source, 1), 0));
+		assertThat(MemoryUse.allocatedBy(() -> this.histories.learn(report("prices", -1, 1), 0))).isLessThan(100_000);
 	}
 
 	@Test

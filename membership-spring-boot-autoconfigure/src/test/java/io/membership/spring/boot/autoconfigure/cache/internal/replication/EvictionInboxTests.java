@@ -1,10 +1,13 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.replication;
 
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
@@ -13,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests for {@link EvictionInbox}. */
 class EvictionInboxTests {
@@ -279,6 +283,46 @@ class EvictionInboxTests {
 	private void askForPositions(long firstSource, int count) {
 		LongStream.range(firstSource, firstSource + count)
 			.forEach((id) -> this.instance.receive(EvictionBatch.empty(id)));
+	}
+
+	@Test
+	void requestThatFailsIsAppliedWhenItIsRepeated() {
+		EvictionBatch request = new EvictionBatch(7, 0, 2, List.of(new EvictionReport("offers", 7, 1, 0)),
+				List.of(new Eviction(2, "prices", 1, keyThatFailsOnce())), "");
+		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(() -> this.instance.receive(request));
+		assertThat(this.instance.receive(EvictionBatch.empty(7))).isZero();
+		assertThat(this.instance.receive(request)).isEqualTo(2);
+		assertThat(this.removals).containsExactly("offers/*", "prices/[1]");
+	}
+
+	@Test
+	void eventThatFailsIsStillExpected() {
+		this.source.evict("prices", 1);
+		Map<String, Object> event = new HashMap<>(this.source.event(1));
+		event.put("prices", List.of(keyThatFailsOnce()));
+		assertThatExceptionOfType(OutOfMemoryError.class).isThrownBy(() -> this.instance.receive(event));
+		this.instance.receive(this.source.request(1, 1));
+		assertThat(this.removals).containsExactly("prices/1");
+	}
+
+	private static List<String> keyThatFailsOnce() {
+		AtomicBoolean hasFailed = new AtomicBoolean();
+		return new AbstractList<>() {
+
+			@Override
+			public String get(int index) {
+				if (!hasFailed.getAndSet(true)) {
+					throw new OutOfMemoryError("on purpose");
+				}
+				return List.of("L", "i1").get(index);
+			}
+
+			@Override
+			public int size() {
+				return 2;
+			}
+
+		};
 	}
 
 	@Test

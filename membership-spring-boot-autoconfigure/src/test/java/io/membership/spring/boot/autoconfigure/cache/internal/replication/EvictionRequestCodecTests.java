@@ -8,9 +8,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
+import io.membership.spring.boot.autoconfigure.cache.internal.key.CacheKeyCodec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,6 +41,37 @@ class EvictionRequestCodecTests {
 		EvictionBatch deepest = batchOf(nested(8));
 		assertThat(roundTrip(deepest)).isEqualTo(deepest);
 		assertThat(roundTrip(batchOf(nested(9)))).isNull();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "5000, 1", "3, 65527", "4095, 55" })
+	void fullestBatchOfALogIsRestored(int keys, int keyLength) {
+		EvictionLog log = new EvictionLog(7);
+		IntStream.range(0, keys)
+			.forEach((i) -> log.append("prices", CacheKeyCodec.encode("k".repeat(keyLength)), null, 0));
+		log.append("prices", CacheKeyCodec.encode("ц".repeat(65_527)), null, 0);
+		EvictionBatch batch = log.batchAfter(0, 0, 0);
+		assertThat(batch.equals(roundTrip(batch))).isTrue();
+	}
+
+	@Test
+	void moreEvictionsThanAnyLogSendsAreRefused() {
+		List<Eviction> evictions = Collections.nCopies(4097, new Eviction(1, "prices", 1, null));
+		assertThat(roundTrip(new EvictionBatch(7, 0, 4097, List.of(), evictions, ""))).isNull();
+	}
+
+	@Test
+	void largerKeysThanAnyLogSendsAreRefused() {
+		assertThat(roundTrip(batchOf("k".repeat(400_000)))).isNull();
+		assertThat(roundTrip(batchOf(Collections.nCopies(50_000, List.of())))).isNull();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "65536, 65536", "65537, 0" })
+	void oversizedTracesAreDroppedWithoutTheirEvictions(int length, int restored) {
+		List<Eviction> evictions = batchOf("i1").evictions();
+		assertThat(roundTrip(new EvictionBatch(7, 0, 1, List.of(), evictions, "t".repeat(length))))
+			.isEqualTo(new EvictionBatch(7, 0, 1, List.of(), evictions, "t".repeat(restored)));
 	}
 
 	@Test

@@ -63,6 +63,16 @@ class EvictionSummaryPublisherTests {
 	}
 
 	@Test
+	void nameThatFitsInNoEventHoldsUpNoOtherReport() {
+		this.node.fitsInPacket = (event) -> event.toString().length() < 1000;
+		this.histories.settle(new EvictionReport("n".repeat(1000), 7, 1, 0), 0);
+		this.histories.settle(new EvictionReport("prices", 7, 1, 100), 0);
+		this.publisher.publishSoon();
+		this.time.pass(800);
+		assertThat(this.node.summaries()).map(EvictionReport::cache).containsExactly("prices");
+	}
+
+	@Test
 	void instanceThatKnowsNoEvictionSetsNoTimer() {
 		this.publisher.publishSoon();
 		assertThat(this.time.hasTasks()).isFalse();
