@@ -19,19 +19,25 @@ final class RandomEvictionInput {
 	private static final List<String> KEY_PREFIXES = List.of("", "s", "i", "l", "u", "d", "n", "?", "c", "L", "R",
 			"ejava.time.DayOfWeek#", "xBigInteger:", "xBigDecimal:1e", "xDuration:PT", "xURI:", "xLocale:", "xZoneId:");
 
+	private static final int MAX_REQUEST_BYTES = 4 << 20;
+
 	private final RandomGenerator random;
 
-	private final int maxRequestBytes;
+	private final int maxListSize;
 
 	private int remainingBytes;
 
-	RandomEvictionInput(RandomGenerator random, int maxRequestBytes) {
+	/** Varies by input, or the keys of most large requests would be refused. */
+	private int maxKeyLength;
+
+	RandomEvictionInput(RandomGenerator random, int maxListSize) {
 		this.random = random;
-		this.maxRequestBytes = maxRequestBytes;
+		this.maxListSize = maxListSize;
 	}
 
 	byte[] request() {
-		this.remainingBytes = this.random.nextBoolean() ? this.maxRequestBytes : size(this.maxRequestBytes);
+		this.remainingBytes = this.random.nextBoolean() ? MAX_REQUEST_BYTES : size(MAX_REQUEST_BYTES);
+		this.maxKeyLength = size(1 << 17);
 		long source = source();
 		String traces = this.random.nextInt(8) == 0 ? text("traceparent=0 ", size(this.remainingBytes)) : "";
 		Supplier<String> names = names();
@@ -49,7 +55,8 @@ final class RandomEvictionInput {
 	}
 
 	Map<Object, @Nullable Object> event() {
-		this.remainingBytes = Math.min(this.maxRequestBytes, EvictionEvent.MAX_BYTES);
+		this.remainingBytes = EvictionEvent.MAX_BYTES;
+		this.maxKeyLength = size(1 << 17);
 		Supplier<String> names = names();
 		Map<Object, @Nullable Object> event = new HashMap<>();
 		if (this.random.nextBoolean()) {
@@ -101,10 +108,10 @@ final class RandomEvictionInput {
 	}
 
 	private Object key(int depth) {
-		if (depth > 9 || this.random.nextInt(8) > 0) {
+		if (depth > 9 || this.random.nextInt(8) > 0 || this.maxKeyLength < 256) {
 			return switch (this.random.nextInt(8)) {
 				case 0 -> pick(KEY_PREFIXES) + text("7", size(8));
-				case 1 -> pick(KEY_PREFIXES) + text(pick(List.of("7", "ц", "a.")), size(1 << 17));
+				case 1 -> pick(KEY_PREFIXES) + text(pick(List.of("7", "ц", "a.")), size(this.maxKeyLength));
 				default -> "i" + text("1", size(4));
 			};
 		}
@@ -115,7 +122,7 @@ final class RandomEvictionInput {
 	/** Returns the names for one input, which are all of a kind. */
 	private Supplier<String> names() {
 		String prefix = pick(List.of("tenant-", "unlisted-"));
-		int length = size(this.random.nextInt(4) == 0 ? 64 : this.maxRequestBytes);
+		int length = this.random.nextBoolean() ? size(1024) : MAX_REQUEST_BYTES / size(4096);
 		return (this.random.nextInt(3) == 0) ? () -> pick(List.of("prices", "offers"))
 				: () -> text(prefix + this.random.nextInt(1 << 24) + "ц", length + 16);
 	}
@@ -135,7 +142,10 @@ final class RandomEvictionInput {
 
 	/** Returns fewer elements if the input is full. */
 	private <T extends @Nullable Object> List<T> list(int size, int bytesEach, IntFunction<T> element) {
-		return IntStream.range(0, size).takeWhile((i) -> take(bytesEach) > 0).mapToObj(element).toList();
+		return IntStream.range(0, Math.min(size, this.maxListSize))
+			.takeWhile((i) -> take(bytesEach) > 0)
+			.mapToObj(element)
+			.toList();
 	}
 
 	private int take(int bytes) {
