@@ -118,6 +118,12 @@ class EvictionLogTests {
 	}
 
 	@Test
+	void namesOfCachesCountTowardsTheSizeOfABatch() {
+		IntStream.range(0, 6).forEach((i) -> append(String.valueOf(i).repeat(1 << 16), 0));
+		assertThat(this.log.batchAfter(0, 0, 0).last()).isEqualTo(4);
+	}
+
+	@Test
 	void batchReportsOnlyTheLatestSkippedEvictionOfEachCacheThatTheReceiverLacks() {
 		append("users", 0);
 		append("offers", 1);
