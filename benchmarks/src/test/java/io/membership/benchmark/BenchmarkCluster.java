@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
@@ -286,12 +287,21 @@ final class BenchmarkCluster implements AutoCloseable {
 	}
 
 	/** Returns the thread count and memory usage of each process in the main group. */
-	List<String> sample() throws IOException, InterruptedException, TimeoutException {
-		for (BenchmarkProcessController peer : this.mainGroup.keySet()) {
-			peer.sample();
+	List<String> sampleMainGroup() throws IOException, InterruptedException, TimeoutException {
+		return sample(this.mainGroup.keySet());
+	}
+
+	/** Returns the thread count and memory usage of the process with a single node. */
+	String sampleSingle() throws IOException, InterruptedException, TimeoutException {
+		return sample(this.single.keySet()).get(0);
+	}
+
+	private List<String> sample(Set<BenchmarkProcessController> processes)
+			throws IOException, InterruptedException, TimeoutException {
+		for (BenchmarkProcessController process : processes) {
+			process.sample();
 		}
-		this.events.require("all tell what they need", this.timeout,
-				() -> this.events.responses() >= this.mainGroup.size());
+		this.events.require("all report their memory", this.timeout, () -> this.events.responses() >= processes.size());
 		return this.events.takeResponses();
 	}
 

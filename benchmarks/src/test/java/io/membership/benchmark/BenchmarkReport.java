@@ -19,13 +19,14 @@ import io.membership.benchmark.engine.BenchmarkedEngines;
 
 import static io.membership.benchmark.BenchmarkScenarios.BYTES;
 import static io.membership.benchmark.BenchmarkScenarios.CPU;
+import static io.membership.benchmark.BenchmarkScenarios.FIRST_NODE_MEMORY;
 import static io.membership.benchmark.BenchmarkScenarios.FORMATION;
+import static io.membership.benchmark.BenchmarkScenarios.FURTHER_NODE_MEMORY;
 import static io.membership.benchmark.BenchmarkScenarios.KILL;
 import static io.membership.benchmark.BenchmarkScenarios.LAST;
 import static io.membership.benchmark.BenchmarkScenarios.LEAVE;
 import static io.membership.benchmark.BenchmarkScenarios.LONG_PAUSE_DEATHS;
 import static io.membership.benchmark.BenchmarkScenarios.LOST;
-import static io.membership.benchmark.BenchmarkScenarios.MEMORY;
 import static io.membership.benchmark.BenchmarkScenarios.PAYLOAD;
 import static io.membership.benchmark.BenchmarkScenarios.SHORT_PAUSE_DEATHS;
 import static io.membership.benchmark.BenchmarkScenarios.STOP;
@@ -108,14 +109,15 @@ public final class BenchmarkReport {
 							time(product.id(), PAYLOAD)));
 			case "traffic" -> table(List.of("without encryption", "encrypted"),
 					(product) -> List.of(value(product.id(), BYTES), value(product.encryptedId(), BYTES)));
-			case "resources" -> table(List.of("CPU time, ms per second", "CPU time, encrypted", "heap, kB"),
+			case "resources" -> table(
+					List.of("CPU time, ms per second", "CPU time, encrypted", "heap of a process with one node, kB",
+							"heap of each further node, kB"),
 					(product) -> List.of(value(product.id(), CPU), value(product.encryptedId(), CPU),
-							WITHOUT_HEAP.contains(product.id()) ? ABSENT : value(product.id(), MEMORY)));
+							heap(product.id(), FIRST_NODE_MEMORY), heap(product.id(), FURTHER_NODE_MEMORY)));
 			case "same-pause" -> samePauseTable();
 			case "encrypted" -> encryptedTable();
 			case "evictions" -> evictionTable();
-			case "headlines" -> new HeadlineTable(this.results).clusters();
-			case "eviction-headlines" -> new HeadlineTable(this.results).evictions();
+			case "headlines" -> new HeadlineTable(this.results).markdown();
 			case "versions" -> table(List.of("version", "setup", "encrypted", "same timeout"),
 					(product) -> List.of(this.results.of(product.id()).title(), setup(product.id()),
 							setup(product.encryptedId()),
@@ -180,6 +182,10 @@ public final class BenchmarkReport {
 
 	private static String emphasizeSubject(String name) {
 		return name.replace(BenchmarkedEngines.SUBJECT, "**" + BenchmarkedEngines.SUBJECT + "**");
+	}
+
+	private String heap(String engine, String metric) {
+		return WITHOUT_HEAP.contains(engine) ? ABSENT : value(engine, metric);
 	}
 
 	private String setup(String engine) {

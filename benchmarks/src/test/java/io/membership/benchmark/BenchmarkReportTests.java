@@ -35,44 +35,12 @@ class BenchmarkReportTests {
 	}
 
 	@Test
-	void readmeHasBothHeadlineTables() throws IOException {
-		BenchmarkReport report = new BenchmarkReport(Path.of("results"));
-
-		assertThat(Files.readString(ROOT.resolve("README.md"))).contains(report.fillTables(comments("headlines")),
-				report.fillTables(comments("eviction-headlines")));
-	}
-
-	@Test
 	void headlineNamesTheBestOtherProductEvenIfThatWins() throws IOException {
 		save("membership", BenchmarkPart.KILL, KILLED, 3);
 		save("serf", BenchmarkPart.KILL, KILLED, 2);
 		save("jgroups", BenchmarkPart.KILL, KILLED, 1);
 
 		assertThat(table("headlines")).contains("keeps running | 3.00 s | 1.00 s (JGroups) |");
-	}
-
-	@Test
-	void headlineUsesTheShortestTimeoutThatSurvivedAllPauses() throws IOException {
-		save("membership-1250ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0, 19);
-		save("membership-1250ms", BenchmarkPart.STOP, FROZEN, 1);
-		save("membership-1500ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0, 0);
-		save("membership-1500ms", BenchmarkPart.STOP, FROZEN, 3);
-		save("membership-1750ms", BenchmarkPart.SHORT_PAUSE, BenchmarkScenarios.SHORT_PAUSE_DEATHS, 0, 0, 0);
-		save("membership-1750ms", BenchmarkPart.STOP, FROZEN, 2);
-
-		assertThat(table("headlines")).contains("(20 runs) | 3.00 s | – |");
-	}
-
-	@Test
-	void evictionHeadlineIgnoresMembershipWithEncryption() throws IOException {
-		String median = new EvictionFigure(100, 50).metric();
-		ExperimentResults results = new ExperimentResults();
-		results.add("membership", median, 0.2);
-		results.add("membership, encrypted", median, 0.1);
-		results.add("Redis", median, 0.3);
-		results.save(this.directory.resolve(SavedResults.EVICTIONS_FILE));
-
-		assertThat(table("eviction-headlines")).contains("| 100 per second, median | 0.200 ms | 0.300 ms (Redis) |");
 	}
 
 	@Test

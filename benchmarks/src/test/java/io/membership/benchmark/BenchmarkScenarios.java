@@ -29,7 +29,9 @@ final class BenchmarkScenarios {
 
 	static final String BYTES = "idle: bytes";
 
-	static final String MEMORY = "memory, kB";
+	static final String FIRST_NODE_MEMORY = "memory of a process with one node, kB";
+
+	static final String FURTHER_NODE_MEMORY = "memory of each further node, kB";
 
 	static final String THREADS = "threads";
 
@@ -190,15 +192,24 @@ final class BenchmarkScenarios {
 			add(BYTES, (after.bytes() - before.bytes()) / memberSeconds);
 			this.idleBytesPerSecond = (after.bytes() - before.bytes()) / memberSeconds * this.nodes;
 		}
-		double threads = 0;
-		double memory = 0;
-		for (String sample : this.cluster.sample()) {
-			String[] figures = sample.split(" ", 3);
-			threads += Double.parseDouble(figures[1]);
-			memory += Double.parseDouble(figures[2]);
+		recordMemory();
+	}
+
+	/** Compares the processes that nodes share with the process that has one node. */
+	private void recordMemory() throws IOException, InterruptedException, TimeoutException {
+		List<String> shared = this.cluster.sampleMainGroup();
+		double first = figure(this.cluster.sampleSingle(), 2) / 1000;
+		add(THREADS, shared.stream().mapToDouble((sample) -> figure(sample, 1)).sum() / this.cluster.sampled());
+		add(FIRST_NODE_MEMORY, first);
+		int furtherNodes = this.cluster.sampled() - shared.size();
+		if (furtherNodes > 0) {
+			add(FURTHER_NODE_MEMORY,
+					shared.stream().mapToDouble((sample) -> figure(sample, 2) / 1000 - first).sum() / furtherNodes);
 		}
-		add(THREADS, threads / this.cluster.sampled());
-		add(MEMORY, memory / 1000 / this.cluster.sampled());
+	}
+
+	private static double figure(String sample, int index) {
+		return Double.parseDouble(sample.split(" ", 3)[index]);
 	}
 
 	private void payload() throws IOException, InterruptedException, TimeoutException {

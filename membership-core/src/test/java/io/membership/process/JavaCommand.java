@@ -22,7 +22,8 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 
 	private static final List<String> SMALL = List.of("-Xmx64m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-	private static final String CLASS_PATH = System.getProperty("surefire.test.class.path",
+	/** The class path of a child, unless the option {@code -cp} replaces it. */
+	public static final String CLASS_PATH = System.getProperty("surefire.test.class.path",
 			System.getProperty("java.class.path"));
 
 	/** Returns the command that starts a main class with a heap of 64 MB. */
@@ -63,8 +64,9 @@ public record JavaCommand(List<String> prefix, Map<String, String> environment, 
 	public ChildProcess start(Consumer<String> lines) throws IOException {
 		List<String> command = new ArrayList<>(this.prefix);
 		command.add(ProcessHandle.current().info().command().orElse("java"));
+		command.addAll(List.of("-cp", CLASS_PATH));
 		command.addAll(this.options);
-		command.addAll(List.of("-cp", CLASS_PATH, this.mainClass.getName()));
+		command.add(this.mainClass.getName());
 		command.addAll(this.arguments);
 		ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
 		builder.environment().putAll(this.environment);

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Runs the steps of the README's demo in order, with shorter protocol periods.
+ * Runs the steps of the manual's demo in order, with shorter protocol periods.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.port=0", "membership.address=127.0.0.1", "membership.protocol-period=200ms",

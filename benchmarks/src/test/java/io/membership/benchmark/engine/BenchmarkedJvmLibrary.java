@@ -1,9 +1,13 @@
 package io.membership.benchmark.engine;
 
+import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import com.hazelcast.core.Hazelcast;
 import io.membership.Membership;
@@ -32,6 +36,9 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 
 	/** The setup that the documentation recommends for many nodes in one process. */
 	private static final String SHARED = "an `EventLoopGroup` with a thread for each processor in each process";
+
+	/** The libraries that log through SLF4J need a logging backend. */
+	private static final String LOGBACK = "/slf4j-api/|/ch/qos/logback/";
 
 	/** The JVM options that Hazelcast requires. */
 	private static final String[] HAZELCAST_JVM_OPTIONS = { "--add-modules=java.se",
@@ -63,14 +70,31 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 		this.payload = payload;
 	}
 
-	BenchmarkNodeLauncher driver() {
+	private Class<? extends BenchmarkNodeLauncher> driver() {
 		return switch (this) {
-			case MEMBERSHIP -> new MembershipBenchmarkDriver();
-			case SCALECUBE -> new ScaleCubeDriver();
-			case JGROUPS -> new JGroupsDriver();
-			case HAZELCAST -> new HazelcastDriver();
-			case PEKKO -> new PekkoDriver();
+			case MEMBERSHIP -> MembershipBenchmarkDriver.class;
+			case SCALECUBE -> ScaleCubeDriver.class;
+			case JGROUPS -> JGroupsDriver.class;
+			case HAZELCAST -> HazelcastDriver.class;
+			case PEKKO -> PekkoDriver.class;
 		};
+	}
+
+	/**
+	 * Returns the driver and this library's own jars. The JVM keeps the directory of each
+	 * jar on the heap, so other jars would count as the library's memory.
+	 */
+	List<String> classPath() {
+		Pattern own = Pattern.compile("/benchmarks/target/test-classes|" + switch (this) {
+			case MEMBERSHIP -> "/membership-core/(?!.*(?:tests\\.jar|test-classes))|" + LOGBACK;
+			case SCALECUBE -> "/io/(?:scalecube|netty|projectreactor)/|/org/reactivestreams/|" + LOGBACK;
+			case JGROUPS -> "/org/jgroups/";
+			case HAZELCAST -> "/com/hazelcast/";
+			case PEKKO -> "/org/(?:apache/pekko|scala-lang|agrona)/|/com/(?:typesafe|hierynomus)/|" + LOGBACK;
+		});
+		return Stream.of(JavaCommand.CLASS_PATH.split(File.pathSeparator, -1))
+			.filter((entry) -> own.matcher(new File(entry).toURI().getPath()).find())
+			.toList();
 	}
 
 	@Override
@@ -137,7 +161,8 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 	 */
 	@Override
 	public BenchmarkProcessController launch(BenchmarkHost site, Consumer<String> lines) throws IOException {
-		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, name())
+		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, driver().getName())
+			.withOptions("-cp", String.join(File.pathSeparator, classPath()))
 			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
 			.withPrefix(site.command());
 		return new LineProtocolEngineProcess(

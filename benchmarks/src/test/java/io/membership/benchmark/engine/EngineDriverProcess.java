@@ -1,15 +1,16 @@
 package io.membership.benchmark.engine;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-
-import io.membership.process.ParentProcessIo;
 
 /**
  * Child process that runs nodes of one Java engine. It reads these commands from standard
@@ -40,11 +41,19 @@ final class EngineDriverProcess {
 
 	/**
 	 * Runs nodes.
-	 * @param arguments the name of a {@link BenchmarkedJvmLibrary}
+	 * @param arguments the class name of a {@link BenchmarkNodeLauncher}
 	 */
-	public static void main(String[] arguments) throws IOException {
-		EngineDriverProcess process = new EngineDriverProcess(BenchmarkedJvmLibrary.valueOf(arguments[0]).driver());
-		ParentProcessIo.readUntilClosed((line) -> process.obey(line.split(" ", 3)));
+	public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
+		EngineDriverProcess process = new EngineDriverProcess(Class.forName(arguments[0])
+			.asSubclass(BenchmarkNodeLauncher.class)
+			.getDeclaredConstructor()
+			.newInstance());
+		// The class path lacks the core's test support, whose jar would add to the heap
+		BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+		for (String line = input.readLine(); line != null; line = input.readLine()) {
+			process.obey(line.split(" ", 3));
+		}
+		Runtime.getRuntime().halt(0);
 	}
 
 	private void obey(String[] words) {

@@ -29,16 +29,13 @@ final class ReadmeApplication implements AutoCloseable {
 	static final Path PAGE = DocumentationFiles.ROOT.resolve("README.md");
 
 	private static final String APPLICATION = """
-			package com.example;
-
-			import org.springframework.context.event.EventListener;
+			package com.example.demo;
 
 			@org.springframework.boot.autoconfigure.SpringBootApplication
 			public class Shop {
 				public static void main(String[] args) {
 					org.springframework.boot.SpringApplication.run(Shop.class, args);
 				}
-				LISTENER
 			}
 			""";
 
@@ -47,7 +44,7 @@ final class ReadmeApplication implements AutoCloseable {
 	 * extension.
 	 */
 	private static final String TEST = """
-			package com.example;
+			package com.example.demo;
 
 			@org.springframework.boot.test.context.SpringBootTest
 			class ShopTests {
@@ -81,22 +78,26 @@ final class ReadmeApplication implements AutoCloseable {
 
 	ReadmeApplication(Path directory) throws IOException {
 		this.directory = directory;
-		Files.writeString(directory.resolve("application.yml"), block("yaml"));
-		Path application = Files.writeString(directory.resolve("Shop.java"),
-				APPLICATION.replace("LISTENER", block("java")));
+		Files.writeString(directory.resolve("application.properties"), block("properties"));
+		Path application = Files.writeString(directory.resolve("Shop.java"), APPLICATION);
+		Path listener = Files.writeString(directory.resolve("MemberLogger.java"), block("java"));
 		Path test = Files.writeString(directory.resolve("ShopTests.java"), TEST);
 		assertThat(ToolProvider.getSystemJavaCompiler()
 			.run(null, null, null, "-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-cp",
-					classPathWithout(UNUSED), application.toString(), test.toString()))
+					classPathWithout(UNUSED), application.toString(), listener.toString(), test.toString()))
 			.as("exit code of javac")
 			.isZero();
 	}
 
 	/** Returns the README's first block in the given language. */
 	static String block(String language) {
+		return block(language, "");
+	}
+
+	static String block(String language, String start) {
 		return MarkdownCodeBlock.parseAll(PAGE, DocumentationFiles.read(PAGE))
 			.stream()
-			.filter((block) -> block.language().equals(language))
+			.filter((block) -> block.language().equals(language) && block.text().startsWith(start))
 			.findFirst()
 			.orElseThrow()
 			.text();
@@ -105,12 +106,12 @@ final class ReadmeApplication implements AutoCloseable {
 	/** Starts the test, with the test starter only if the README declares it. */
 	Instance startTest() throws IOException {
 		return launch(block("xml").contains(">membership-spring-boot-starter-test<"), Map.of(),
-				"-Dmembership.address=127.0.0.1", "com.example.ShopTests");
+				"-Dmembership.address=127.0.0.1", "com.example.demo.ShopTests");
 	}
 
 	/** Starts an instance on free loopback ports. */
 	Instance start(Map<String, String> variables, String seeds) throws IOException {
-		return launch(false, variables, "com.example.Shop", "--server.address=127.0.0.1", "--server.port=0",
+		return launch(false, variables, "com.example.demo.Shop", "--server.address=127.0.0.1", "--server.port=0",
 				"--membership.address=127.0.0.1", "--membership.port=0", "--membership.seeds=" + seeds);
 	}
 

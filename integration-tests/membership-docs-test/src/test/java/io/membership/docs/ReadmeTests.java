@@ -28,17 +28,25 @@ class ReadmeTests {
 	private static final String ADVERTISED_URI = "(?<=advertised=)\\S+(?= )";
 
 	@Test
-	void coreUseComesFirst() {
-		assertThat(String.join("\n", DocumentationFiles.read(ReadmeApplication.PAGE).lines().limit(60).toList()))
-			.contains("spring-boot:run", "mvn -B -ntp verify", ">membership-spring-boot-starter<",
-					"spring-boot-starter-webmvc", "spring-boot-starter-actuator", "micrometer-registry-prometheus",
-					"application.yml", "@EventListener", "/actuator/membership", "/actuator/prometheus");
+	void firstScreenHasTheDashboardAndTheTwoCommands() {
+		assertThat(String.join("\n", DocumentationFiles.read(ReadmeApplication.PAGE).lines().limit(25).toList()))
+			.containsSubsequence("sample-shop.png", "spring-boot:run\n```", "```sh\nmvn -B -ntp verify\n```",
+					"## Quick start");
+	}
+
+	@Test
+	void quickStartIsComplete() {
+		assertThat(DocumentationFiles.read(ReadmeApplication.PAGE)).containsSubsequence("## Quick start",
+				"mvn -q install", ">membership-spring-boot-starter<", ">spring-boot-starter-webmvc<",
+				">spring-boot-starter-actuator<", ">micrometer-registry-prometheus<", "@EventListener",
+				"export CLUSTER_KEY=", "--membership.port=3303", "/actuator/membership", "/actuator/prometheus",
+				"## Basic settings");
 	}
 
 	@Test
 	void applicationCompiles(@TempDir Path directory) throws IOException {
 		new ReadmeApplication(directory).close();
-		assertThat(directory.resolve("com/example/Shop.class")).exists();
+		assertThat(directory.resolve("com/example/demo/MemberLogger.class")).exists();
 	}
 
 	@Test
@@ -57,7 +65,8 @@ class ReadmeTests {
 		try (ReadmeApplication application = new ReadmeApplication(directory)) {
 			Instance instance = application.start(Map.of(), "");
 			assertThat(instance.awaitExit()).isNotZero();
-			assertThat(instance.output()).contains("APPLICATION FAILED TO START", "membership.encryption.key");
+			assertThat(instance.output()).contains("APPLICATION FAILED TO START", "membership.encryption.key",
+					"'CLUSTER_KEY'");
 		}
 	}
 
@@ -75,28 +84,28 @@ class ReadmeTests {
 
 	@Test
 	@Tag("slow")
-	void secondInstanceAppearsInEventEndpointAndMeter(@TempDir Path directory) throws IOException {
+	void threeInstancesAppearInEventEndpointAndMeter(@TempDir Path directory) throws IOException {
 		try (ReadmeApplication application = new ReadmeApplication(directory)) {
 			Instance first = application.start(KEY, "");
-			Instance second = application.start(KEY, first.awaitOutput(ADVERTISED_URI));
-			String uri = second.awaitOutput(ADVERTISED_URI);
+			application.start(KEY, first.awaitOutput(ADVERTISED_URI));
+			Instance third = application.start(KEY, first.awaitOutput(ADVERTISED_URI));
+			String uri = third.awaitOutput(ADVERTISED_URI);
 			first.awaitOutput("(?m)^" + uri + " is alive$");
 			assertPrintedResponses(first.awaitOutput("(?<=Tomcat started on port )\\d+(?= )"));
-			second.process().destroyForcibly();
+			third.process().destroyForcibly();
 			first.awaitOutput("(?m)^" + uri + " is dead$");
 		}
 	}
 
-	/**
-	 * Sends each request of the transcript, whose next line is a part of the response.
-	 */
+	/** Sends each request, and expects the line that the README shows for it. */
 	private static void assertPrintedResponses(String port) {
 		RestClient client = RestClient.create("http://127.0.0.1:" + port);
-		List<String> transcript = ReadmeApplication.block("console").lines().toList();
-		assertThat(transcript).hasSize(4);
-		for (int i = 0; i < transcript.size(); i += 2) {
-			String path = transcript.get(i).replace("$ curl localhost:8080", "");
-			String excerpt = transcript.get(i + 1).replace("…", "");
+		List<String> commands = ReadmeApplication.block("sh", "curl").lines().toList();
+		List<String> outputs = ReadmeApplication.block("text").lines().toList();
+		assertThat(outputs).hasSize(2).hasSameSizeAs(commands);
+		for (int i = 0; i < commands.size(); i++) {
+			String path = commands.get(i).replace("curl localhost:8080", "");
+			String excerpt = outputs.get(i).replace("…", "");
 			Awaitility.await()
 				.atMost(Duration.ofMinutes(1))
 				.untilAsserted(
