@@ -1,5 +1,8 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -18,10 +21,16 @@ final class OwnershipMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		this.jobs.watchNames((name) -> Gauge.builder("membership.ownership.owned", () -> this.jobs.owns(name) ? 1 : 0)
-			.description("1 while this instance owns the @OwnerOnly job or leader role")
-			.tag("work", name)
-			.register(registry));
+		// Micrometer logs a warning if a gauge is registered twice
+		Set<String> registered = ConcurrentHashMap.newKeySet();
+		this.jobs.watchNames((name) -> {
+			if (registered.add(name)) {
+				Gauge.builder("membership.ownership.owned", () -> this.jobs.owns(name) ? 1 : 0)
+					.description("1 while this instance owns the @OwnerOnly job or leader role")
+					.tag("work", name)
+					.register(registry);
+			}
+		});
 	}
 
 }

@@ -138,6 +138,16 @@ class OwnerOnlyJobRegistryTests {
 		});
 	}
 
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void gaugeThatIsBoundDuringStartupIsRegisteredOnce(CapturedOutput output) {
+		this.contextRunner.withBean(Job.class).run((context) -> {
+			context.getBean(OwnershipMetrics.class).bindTo(new SimpleMeterRegistry());
+			context.getBean(OwnerOnlyJobRegistry.class).afterSingletonsInstantiated();
+			assertThat(output).doesNotContain("already registered (MeterId{name='membership.ownership.owned'");
+		});
+	}
+
 	private static List<Boolean> eventsOfChild(ApplicationContext parent, ApplicationContextRunner runner) {
 		AtomicReference<List<Boolean>> events = new AtomicReference<>();
 		runner.withParent(parent).run((child) -> {
