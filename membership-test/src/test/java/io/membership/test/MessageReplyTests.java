@@ -156,6 +156,27 @@ class MessageReplyTests {
 		assertThat(replies.get(0)).isCompleted();
 	}
 
+	@Test
+	void replyIsSentWhileTheOutboxesOfTheResponderAreFull() {
+		Membership paused = start();
+		List<String> topics = IntStream.range(0, 8).mapToObj((i) -> "full" + i).toList();
+		topics.forEach((topic) -> paused.messages().subscribe(topic, (message) -> {
+		}));
+		this.cluster.run(1);
+		this.cluster.host(paused).freeze();
+		Messages messages = this.server.messages();
+		for (String topic : topics) {
+			boolean fits = true;
+			while (fits) {
+				fits = messages.publish(topic, PAGE).isEmpty();
+			}
+		}
+		assertThat(messages.statistics().outgoingQueueBytes()).isGreaterThan((64L << 20) - PAGE.length);
+		List<CompletableFuture<byte[]>> replies = request(this.client, this.server, "page", 1);
+		this.cluster.run(1);
+		assertThat(replies.get(0)).isCompleted();
+	}
+
 	private Membership start() {
 		return this.cluster.start((builder) -> builder.encryption(Encryption.NONE).allowUnprotectedMessages(true));
 	}
