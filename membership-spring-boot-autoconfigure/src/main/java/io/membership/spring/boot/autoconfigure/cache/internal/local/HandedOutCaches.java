@@ -103,9 +103,9 @@ public final class HandedOutCaches {
 	}
 
 	/** Returns the caches of each manager, without duplicates. */
-	public Map<Object, Set<Cache>> byManager() {
+	public IdentityHashMap<Object, Set<Cache>> byManager() {
 		// A proxy of a manager may equal its target
-		Map<Object, Set<Cache>> caches = new IdentityHashMap<>(2);
+		IdentityHashMap<Object, Set<Cache>> caches = new IdentityHashMap<>(2);
 		for (Kept known : this.kept.values()) {
 			Object manager = known.manager.get();
 			Cache cache = (known.decorator != null) ? known.decorator : (Cache) known.identity.get();

@@ -123,8 +123,12 @@ class ClusteredCacheRegistryTests {
 		ProxyFactory scoped = new ProxyFactory(managers.get(0));
 		scoped.addInterface(ScopedObject.class);
 		this.instance.addBean("scoped", scoped.getProxy());
-		assertThat(found("prices")).containsExactlyElementsOf(tenants);
-		Reference.reachabilityFence(managers);
+		try {
+			assertThat(found("prices")).containsExactlyElementsOf(tenants);
+		}
+		finally {
+			Reference.reachabilityFence(managers);
+		}
 	}
 
 	@Test
