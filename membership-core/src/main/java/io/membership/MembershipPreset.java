@@ -21,7 +21,7 @@ public enum MembershipPreset {
 	LAN(MembershipOptions.DEFAULTS),
 
 	/**
-	 * The preset for round-trip times from 300 ms to 1 second, or for networks with heavy
+	 * The preset for round-trip times from 250 ms to 1 second, or for networks with heavy
 	 * packet loss. It has a protocol period of 3 seconds, an ack timeout of 1 second, and
 	 * a suspect timeout of 12 seconds that grows with the cluster size. It avoids false
 	 * suspicions, but detects an unresponsive member several times more slowly than
