@@ -31,7 +31,8 @@ final class MarkdownLinkChecker {
 			.toList();
 	}
 
-	private static boolean targetExists(Path file, String link) {
+	/** Returns whether the file and the anchor of a link in the given file exist. */
+	static boolean targetExists(Path file, String link) {
 		String path = link.replaceAll("#.*", "");
 		Path target = path.isEmpty() ? file : file.resolveSibling(path);
 		return Files.exists(target)
