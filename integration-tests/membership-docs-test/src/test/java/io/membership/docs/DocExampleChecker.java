@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.compiler.LuaC;
@@ -70,7 +72,22 @@ final class DocExampleChecker {
 		if (first instanceof Map<?, ?> map && PROMETHEUS.containsAll(map.keySet())) {
 			return List.of();
 		}
+		if (first instanceof Map<?, ?> map && map.get("services") instanceof Map<?, ?> services) {
+			return services.values().stream().flatMap((service) -> composeService(service).stream()).toList();
+		}
 		return this.configuration.problemsOfYaml(text);
+	}
+
+	/** Checks the environment variables of a Compose service as properties. */
+	private List<String> composeService(Object service) {
+		if (!(service instanceof Map<?, ?> settings && settings.get("environment") instanceof Map<?, ?> variables)) {
+			return List.of("A Compose service has no environment");
+		}
+		return this.configuration.problemsOfProperties(variables.entrySet()
+			.stream()
+			.map((variable) -> String.valueOf(variable.getKey()).toLowerCase(Locale.ROOT).replace('_', '.') + "="
+					+ variable.getValue())
+			.collect(Collectors.joining("\n")));
 	}
 
 	private static List<String> json(String text) {

@@ -42,6 +42,8 @@ class DocExampleCheckerTests {
 					yaml       | membership: { protocol-period: 0s }                    | membership.protocol-period
 					yaml       | { apiVersion: v1, kind: Service, spec: { a: b } }      | Unrecognized field
 					yaml       | { apiVersion: v2, kind: Service }                      | Unknown kind
+					yaml       | services: { a: { environment: { MEMBERSHIP_SEED: a } } } | No property is called membership.seed
+					yaml       | services: { a: { MEMBERSHIP_SEEDS: a } }               | has no environment
 					properties | management.endpoint.membership.access=all              | Failed to bind
 					properties | spring.applikation.name=a                              | No property is called spring.applikation
 					xml        | <dependency><group>a</group></dependency>              | Unrecognised tag

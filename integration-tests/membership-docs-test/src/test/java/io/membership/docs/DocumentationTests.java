@@ -50,7 +50,7 @@ class DocumentationTests {
 
 	@ParameterizedTest
 	@CsvSource({ "example/pom.xml, xml", "example/build.gradle.kts, kotlin",
-			"example/src/main/resources/application.yaml, yaml", "monitoring/prometheus.yml, yaml" })
+			"example/src/main/resources/application.properties, properties", "monitoring/prometheus.yml, yaml" })
 	void filesToCopyWork(String name, String language) throws Exception {
 		Path file = DocumentationFiles.ROOT.resolve("docs").resolve(name);
 

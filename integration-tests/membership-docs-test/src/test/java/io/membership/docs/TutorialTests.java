@@ -45,11 +45,12 @@ class TutorialTests {
 	private static final Path PROJECT = DocumentationFiles.ROOT.resolve("docs/example");
 
 	/**
-	 * Properties for the tutorial application. They select free ports and a faster
-	 * schedule. They also disable libraries that are on this test's class path but that
-	 * the tutorial does not use.
+	 * Properties for the tutorial application. They select free ports on loopback, a key
+	 * and a faster schedule. They also disable libraries that are on this test's class
+	 * path but that the tutorial does not use.
 	 */
 	private static final List<String> OVERRIDES = List.of("--server.port=0", "--membership.port=0",
+			"--membership.address=127.0.0.1", "--CLUSTER_KEY=base64:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
 			"--report.cron=* * * * * *", "--spring.main.banner-mode=off", "--spring.cloud.bus.enabled=false",
 			"--spring.cloud.config.enabled=false",
 			"--spring.autoconfigure.exclude=" + String.join(",",
@@ -80,6 +81,24 @@ class TutorialTests {
 
 		assertThat(quoted).containsOnlyKeys(files)
 			.allSatisfy((file, text) -> assertThat(text).isEqualToNormalizingNewlines(DocumentationFiles.read(file)));
+	}
+
+	@Test
+	void projectKeepsTheConfigurationOfTheQuickStart() throws IOException {
+		String readme = DocumentationFiles.read(ReadmeApplication.PAGE);
+		MarkdownCodeBlock quickStart = MarkdownCodeBlock.parseAll(ReadmeApplication.PAGE, readme)
+			.stream()
+			.filter((block) -> block.text().contains("membership.seeds"))
+			.findFirst()
+			.orElseThrow();
+		List<String> settings = quickStart.text()
+			.lines()
+			.map((line) -> line.replaceAll("\\s*#.*", "").replace(": ", "="))
+			.filter((line) -> !line.isEmpty())
+			.toList();
+
+		assertThat(Files.readAllLines(PROJECT.resolve("src/main/resources/application.properties")))
+			.containsAll(settings);
 	}
 
 	@Test
