@@ -115,6 +115,16 @@ class MemberTableTests {
 		}
 
 		@Test
+		void payloadWithABootIdReplacesOneThatCameWithoutIt() {
+			adopt(MemberStatus.ALIVE, 2, payload("k", "relayed"));
+			for (String value : List.of("own", "another")) {
+				MemberTableTests.this.table.apply(
+						rumor(uri(2), MemberStatus.ALIVE, 2).withPayload(payload("k", value)).withBootId(7), EVIDENCE);
+			}
+			assertThat(published(2).payload()).isEqualTo(Map.of("k", "own"));
+		}
+
+		@Test
 		void thePayloadOfAnOldRumorIsIgnored() {
 			adopt(MemberStatus.ALIVE, 5, payload("k", "v"));
 			adopt(MemberStatus.LEFT, 4, payload("k", "w"));
