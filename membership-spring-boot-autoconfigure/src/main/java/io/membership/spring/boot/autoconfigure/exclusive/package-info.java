@@ -27,7 +27,8 @@
  * is one turn, and so is a call's attempt to acquire a lock. Only the thread that has the
  * turn changes the snapshot of the tables, elects, or registers jobs. It also reads and
  * releases the locks of other waiting calls. With a slow database, heartbeats are less
- * frequent, and leave their read out while calls are waiting.
+ * frequent, and leave their read out while calls are waiting. A long heartbeat renews the
+ * session again between its statements.
  * <p>
  * A thread takes the turn before the monitor of a {@code LocalLockState}, and that before
  * the monitor of an {@code ExclusiveJob}. It executes no statement while it holds either.

@@ -73,6 +73,11 @@ public final class RenewalLatency {
 				+ Math.min(STATEMENTS_PER_TIMEOUT * Math.max(this.last, this.previous), this.leaseMillis / 2);
 	}
 
+	/** Returns how much longer a shutdown waits for the next renewal, or 0. */
+	public synchronized long allowanceMillis() {
+		return isSlow() ? timeoutMillis() : 0;
+	}
+
 	/** Returns sentences for the log if the database has recently held runs back. */
 	public synchronized @Nullable String explainDelay() {
 		return (this.clock.millis() < this.explainsUntil)

@@ -5,6 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Lets one thread at a time use the {@link DedicatedConnection}, for one statement or for
  * several. Calls take turns in the order of their arrival. The heartbeat waits only for
@@ -27,6 +29,9 @@ public final class ConnectionTurns {
 
 	private volatile long progressAt;
 
+	/** Only the thread that has the turn uses it. */
+	private @Nullable Statements<?> interposed;
+
 	ConnectionTurns(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 		this.progressAt = nanoTime.getAsLong();
@@ -41,6 +46,7 @@ public final class ConnectionTurns {
 	/** Executes statements after the waiting calls, or within this thread's turn. */
 	public <T> T take(Statements<T> statements) throws SQLException {
 		if (this.turn.isHeldByCurrentThread()) {
+			executeInterposed();
 			return takeFirst(statements);
 		}
 		long arrival = this.nanoTime.getAsLong();
@@ -51,6 +57,33 @@ public final class ConnectionTurns {
 		}
 		finally {
 			this.queue.unlock();
+		}
+	}
+
+	/**
+	 * Executes statements within this thread's turn, and an action before each of them.
+	 */
+	public <T> T interpose(Statements<?> action, Statements<T> statements) throws SQLException {
+		this.interposed = action;
+		try {
+			return statements.execute();
+		}
+		finally {
+			this.interposed = null;
+		}
+	}
+
+	private void executeInterposed() throws SQLException {
+		Statements<?> action = this.interposed;
+		if (action != null) {
+			// The action has statements of its own
+			this.interposed = null;
+			try {
+				action.execute();
+			}
+			finally {
+				this.interposed = action;
+			}
 		}
 	}
 

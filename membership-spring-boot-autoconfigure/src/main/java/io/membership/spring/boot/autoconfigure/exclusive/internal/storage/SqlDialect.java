@@ -53,6 +53,14 @@ public enum SqlDialect {
 		return (this == H2) ? query : "WITH t (" + columns + ") AS (" + query + ") SELECT * FROM t FOR UPDATE";
 	}
 
+	/**
+	 * Returns what follows the table of an update of several rows. InnoDB may otherwise
+	 * scan a small table, and wait for the commits under other locks.
+	 */
+	String primaryKeyHint() {
+		return (this == MARIADB || this == MYSQL) ? " FORCE INDEX (PRIMARY)" : "";
+	}
+
 	public static @Nullable SqlDialect of(DatabaseMetaData database) throws SQLException {
 		return switch (database.getDatabaseProductName()) {
 			case "PostgreSQL" -> POSTGRESQL;

@@ -103,6 +103,24 @@ class ComputedNameTests extends AbstractJobProcessTests {
 		});
 	}
 
+	@Test
+	void errorInTheReleaseDoesNotReachTheCaller() {
+		this.process.source.beforeNext(RELEASE, () -> {
+			throw new OutOfMemoryError("on purpose");
+		});
+		assertThat(this.process.runAndRelease(LOCK)).isTrue();
+		this.process.heartbeat();
+		assertThat(holder()).isZero();
+	}
+
+	/** Its first call must still wait for the heartbeat, which acquires it. */
+	@Test
+	void declaredLockIsNotReadWithComputedNames() {
+		LocalLockState declared = this.process.registry.lock("declared");
+		this.process.runAndRelease(LOCK);
+		assertThat(declared.isProcessed()).isFalse();
+	}
+
 	private void deleteFreeRows() {
 		this.database.execute("DELETE FROM MEMBERSHIP_WORK WHERE SESSION_ID = 0");
 	}

@@ -298,6 +298,18 @@ class RunRecordingTests extends AbstractJobProcessTests {
 	}
 
 	@Test
+	void outcomeIsStoredLaterAfterAnErrorInTheDriver() {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		process.source.beforeNext(RUN_END, () -> {
+			throw new NoClassDefFoundError("on purpose");
+		});
+		assertThat(process.run(job)).isTrue();
+		process.heartbeat();
+		assertThat(outcomes()).containsExactly("completed");
+	}
+
+	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void repeatedlySkippedInnerCallIsLoggedOnce(CapturedOutput output) {
 		JobProcess process = start();

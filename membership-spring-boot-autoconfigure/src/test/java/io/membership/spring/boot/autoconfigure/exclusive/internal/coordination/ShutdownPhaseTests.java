@@ -253,6 +253,40 @@ class ShutdownPhaseTests extends AbstractJobProcessTests {
 		then(ranking).should().withdraw();
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "0, true, 1000", "1000, true, 6500", "1000, false, 1000" })
+	void secondPhaseWaitsUntilASlowDatabaseCanHaveDetachedTheSession(long millis, boolean mayRun, long wait) {
+		JobProcess leaving = start(!mayRun);
+		slowDown(leaving, millis);
+		leaving.heartbeatWaits.clear();
+		assertThat(leaving.coordinator.drain()).isDone();
+		assertThat(leaving.heartbeatWaits).containsExactly(wait);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 5000", "1000, 10500" })
+	void thirdPhaseWaitsLongerForASlowDatabase(long millis, long wait) {
+		JobProcess leaving = start();
+		slowDown(leaving, millis);
+		leaving.heartbeatWaits.clear();
+		leaving.coordinator.close();
+		assertThat(leaving.heartbeatWaits).containsExactly(wait);
+	}
+
+	@Test
+	void heartbeatAfterTheCloseLeavesASlowDatabaseToTheEndOfTheSession() {
+		JobProcess leaving = start();
+		leaving.unscheduledJob(LOCK);
+		slowDown(leaving, 1000);
+		leaving.endsSessionOnClose = false;
+		leaving.coordinator.close();
+		leaving.endsSessionOnClose = true;
+		leaving.source.statements().clear();
+		leaving.heartbeat();
+		assertThat(leaving.source.statements()).noneMatch((sql) -> sql.contains(RELEASE));
+		assertThat(leaving.coordinator.session().failure()).isNull();
+	}
+
 	private static Membership node() {
 		Membership node = mock(Membership.class, RETURNS_DEEP_STUBS);
 		given(node.myself()).willReturn(new Member(MemberUri.parse("a:1"), MemberStatus.ALIVE, 1, Map.of(),

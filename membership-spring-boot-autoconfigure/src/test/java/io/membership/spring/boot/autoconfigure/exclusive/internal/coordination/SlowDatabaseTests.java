@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.WaitingThread;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +20,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
 
 /** Tests processes whose statements take seconds of virtual time. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -171,10 +174,68 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 		assertThat(output.getAll().contains("The database has been slow")).isEqualTo(isSlow);
 	}
 
-	/** Makes each statement take some time, and lets the process notice that. */
-	private void slowDown(JobProcess process, long millis) {
-		process.source.beforeEach("", () -> this.database.advance(millis));
-		process.heartbeat().heartbeat();
+	@Test
+	void heartbeatWithoutAReadKeepsThePeriod() throws Exception {
+		JobProcess process = start();
+		slowDown(process, 2000);
+		List<WaitingThread> waiting = new CopyOnWriteArrayList<>();
+		process.source.beforeNext(RENEWAL,
+				() -> waiting.add(new WaitingThread(() -> process.coordinator.storage().update(OTHER_CALL))));
+		assertThat(process.heartbeatAndGetDelay()).isEqualTo(5000);
+		waiting.get(0).join();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void skippedCallIsNotBlamedOnALateRenewalAfterAFailureOrWithoutTheLock(boolean hasFailed, CapturedOutput output) {
+		if (!hasFailed) {
+			start().hourlyJob(LOCK);
+		}
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		process.source.beforeEach(READ, () -> {
+			this.database.advance(11_000);
+			if (hasFailed) {
+				ScriptedDataSource.loseConnection();
+			}
+		});
+		process.heartbeat();
+		assertThat(process.run(job)).isFalse();
+		assertThat(output).doesNotContain("has confirmed no renewal");
+	}
+
+	@Test
+	void overdueJobNamesASlowDatabase(CapturedOutput output) {
+		JobProcess process = start();
+		process.run(process.hourlyJob(LOCK));
+		slowDown(process, 1000);
+		this.database.advance(Duration.ofMinutes(62).toMillis());
+		given(process.scheduler.uptimeMillis()).willReturn(Duration.ofHours(1).toMillis());
+		process.heartbeat();
+		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("is overdue"))
+			.singleElement()
+			.matches((line) -> line.contains("The database has been slow"));
+	}
+
+	@Test
+	void heartbeatWithManyLocksKeepsTheLease() {
+		JobProcess process = start();
+		slowDown(process, 2000);
+		IntStream.range(0, 10).forEach((lock) -> process.registry.lock("lock-" + lock));
+		List<Long> ages = new ArrayList<>();
+		process.source.beforeEach("MEMBERSHIP", () -> ages.add(process.coordinator.session().age()));
+		process.heartbeat();
+		assertThat(ages).hasSizeGreaterThan(10).allMatch((age) -> age <= 10_000);
+	}
+
+	@Test
+	void heartbeatWithFewStatementsRenewsOnce() {
+		JobProcess process = start();
+		slowDown(process, 1000);
+		process.registry.lock(LOCK);
+		process.source.statements().clear();
+		process.heartbeat();
+		assertThat(process.source.statements()).filteredOn((sql) -> sql.contains(RENEWAL)).hasSize(1);
 	}
 
 }

@@ -2,8 +2,10 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
+import io.membership.concurrent.ResilientExecutor;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDescription;
@@ -16,6 +18,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.LeaseS
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.RunHistoryStorage;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.VirtualTimeDatabase;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.WaitingThread;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.junit.jupiter.api.AfterEach;
@@ -25,12 +28,17 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.MockedConstruction;
 import org.slf4j.event.Level;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mockConstruction;
 
 /** Tests how a {@link LeaseSession} keeps its snapshot and reports failures. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -48,9 +56,7 @@ class LeaseSessionTests {
 
 	private final DatabaseClock clock = new DatabaseClock(this.database::millis);
 
-	private final LeaseSession session = new LeaseSession(this.storage, new ClusterFailoverHints(null),
-			Duration.ofSeconds(15), this.database::millis, this.clock,
-			new LockRegistry(this.database::millis, this.clock));
+	private final LeaseSession session = newSession();
 
 	@BeforeEach
 	void open() throws SQLException {
@@ -126,6 +132,67 @@ class LeaseSessionTests {
 	}
 
 	@Test
+	void changedBootIdIsWrittenOnceDuringAHeartbeat() throws SQLException {
+		SessionProfile attached = new SessionProfile("a:1", 7, Set.of(), Set.of(), null);
+		this.session.renew(attached, false);
+		assertThat(List.of(this.session.renewIfDue(attached), this.session.renewIfDue(attached))).containsExactly(true,
+				false);
+		assertThat(this.database.number("SELECT BOOT_ID FROM MEMBERSHIP_SESSION")).isZero();
+	}
+
+	@Test
+	void endedSessionIsNotExtendedDuringAHeartbeat() throws SQLException {
+		this.database.execute("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
+		this.database.advance(5000);
+		assertThat(this.session.renewIfDue(PROFILE)).isFalse();
+		assertThat(this.session.age()).isEqualTo(5000);
+	}
+
+	@Test
+	void endedSessionIsReplacedAlthoughTheDatabaseIsSlow() throws SQLException {
+		long ended = this.session.id();
+		slowDown();
+		this.database.execute("UPDATE MEMBERSHIP_SESSION SET ENDED = 'silent'");
+		this.session.renew(PROFILE, false);
+		assertThat(this.session.id()).isNotEqualTo(ended);
+	}
+
+	@Test
+	void renewalAfterAFailureReadsAlthoughCallsWaitForASlowDatabase() throws Exception {
+		slowDown();
+		this.session.onHeartbeatFailed(new SQLException("canceled", "57014"));
+		this.storage.turns().takeFirst(() -> {
+			WaitingThread call = new WaitingThread(() -> this.storage.read(Set.of()));
+			assertThat(this.session.renew(PROFILE, true)).isTrue();
+			return call;
+		}).join();
+	}
+
+	@Test
+	void outageExplainsLateRuns() throws SQLException {
+		this.session.onHeartbeatFailed(new SQLException("broken", "08006"));
+		this.session.renew(PROFILE, false);
+		assertThat(this.session.latency().explainDelay()).isNotNull();
+	}
+
+	@Test
+	void renewalOfASlowDatabaseGetsMoreTime() {
+		try (MockedConstruction<ResilientExecutor> timers = mockConstruction(ResilientExecutor.class)) {
+			LeaseSession slow = newSession();
+			slow.latency().record(1000);
+			slow.expectRenewal();
+			then(timers.constructed().get(0)).should().schedule(eq(Duration.ofMillis(5500)), any());
+		}
+	}
+
+	@Test
+	void databaseThatHasNeverAnsweredIsReportedAfterTwoMissedRenewals() {
+		LeaseSession starting = newSession();
+		this.database.advance(2500);
+		assertThat(starting.problem()).isEqualTo("The database is not responding");
+	}
+
+	@Test
 	void expiryNamesTheLocksThatWereHeldBeforeItEvenAfterATakeover(CapturedOutput output) throws SQLException {
 		acquire(LOCK);
 		this.database
@@ -143,6 +210,17 @@ class LeaseSessionTests {
 		}
 		this.session.onHeartbeatFailed(new InvalidMembershipPropertyException("membership.a", "b", "reason", "fix"));
 		assertThat(output.getAll().contains("cannot run exclusive jobs")).isEqualTo(hasStarted);
+	}
+
+	private LeaseSession newSession() {
+		return new LeaseSession(this.storage, new ClusterFailoverHints(null), Duration.ofSeconds(15),
+				this.database::millis, this.clock, new LockRegistry(this.database::millis, this.clock));
+	}
+
+	private void slowDown() throws SQLException {
+		this.source.beforeEach("", () -> this.database.advance(1000));
+		this.session.renew(PROFILE, false);
+		this.session.renew(PROFILE, false);
 	}
 
 	private HeldLease acquire(String lockName) throws SQLException {

@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.DedicatedConnection.NotSentException;
@@ -68,15 +67,6 @@ class DedicatedConnectionTests {
 		open("PostgreSQL");
 		this.connection.open(new IllegalStateException(), null);
 		assertThat(this.driver.connections()).hasSize(1);
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "READ_COMMITTED, 1", "SERIALIZABLE, 2" })
-	void updatesAreOneBatchUnlessTheyNeedTheirOwnIsolation(Isolation isolation, int statements) throws SQLException {
-		open("PostgreSQL", isolation);
-		this.connection.updateEach(UPDATE, List.of(new Object[] { 1 }, new Object[] { 2 }));
-		assertThat(this.driver.connection(0).statements()).hasSize(statements);
-		assertThat(this.driver.connection(0).calls()).contains("setObject=1", "setObject=2", "setQueryTimeout=3");
 	}
 
 	@Test

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -9,6 +10,8 @@ import com.zaxxer.hikari.pool.ProxyConnection;
 import com.zaxxer.hikari.util.Credentials;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
@@ -135,6 +138,32 @@ class PoolBypassTests {
 		this.driver.failIn("execute");
 		assertThatExceptionOfType(SQLException.class).isThrownBy(this.bypass::connectIfExhausted);
 		assertThat(this.driver.connection(1).isClosed).isTrue();
+	}
+
+	/** On PostgreSQL, a schema would stay on a server connection of PgBouncer. */
+	@ParameterizedTest
+	@CsvSource({ "PostgreSQL, false", "H2, true" })
+	void catalogAndSchemaAreThoseOfTheFirstConnection(String product, boolean setsSchema) throws SQLException {
+		exhaustPool();
+		StubDriver pooled = new StubDriver(product);
+		DedicatedConnection reserved = new DedicatedConnection(new DelegatingDataSource(this.pool) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				return pooled.getConnection();
+			}
+
+		}, () -> 0);
+		pooled.catalog = "first";
+		reserved.open(null, null);
+		pooled.catalog = "later";
+		for (int i = 0; i < 2; i++) {
+			reserved.open(new SQLException("broken", "08006"), "UPDATE");
+		}
+		reserved.close();
+		List<String> calls = this.driver.connection(2).calls();
+		assertThat(calls).contains("setCatalog=first");
+		assertThat(calls.contains("setSchema=public")).isEqualTo(setsSchema);
 	}
 
 	private void exhaustPool() throws SQLException {

@@ -32,6 +32,8 @@ public final class StubDriver extends AbstractDataSource {
 
 	private volatile int isolation = Connection.TRANSACTION_READ_COMMITTED;
 
+	volatile String catalog;
+
 	public StubDriver(String product) {
 		this.product = product;
 	}
@@ -146,6 +148,7 @@ public final class StubDriver extends AbstractDataSource {
 				case "isClosed" -> this.isClosed;
 				case "getAutoCommit" -> this.isAutoCommit;
 				case "getNetworkTimeout" -> this.networkTimeout;
+				case "getCatalog" -> StubDriver.this.catalog;
 				case "getSchema" -> this.schema;
 				case "getTransactionIsolation" -> StubDriver.this.isolation;
 				case "getDatabaseProductName", "getDatabaseProductVersion" -> StubDriver.this.product;
