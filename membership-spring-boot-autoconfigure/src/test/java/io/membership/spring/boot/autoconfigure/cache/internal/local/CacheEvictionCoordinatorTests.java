@@ -96,7 +96,7 @@ class CacheEvictionCoordinatorTests {
 	}
 
 	private boolean mayBlock(Cache... caches) {
-		return this.coordinator.removalOf(List.of(caches), new EvictionTarget("manager", "prices", 1), () -> {
+		return this.coordinator.removalOf(List.of(caches), null, new EvictionTarget("manager", "prices", 1), () -> {
 		}).mayBlock();
 	}
 
