@@ -22,22 +22,23 @@ final class UncachedLoads {
 
 	/**
 	 * Loads a value.
+	 * @param cache the cache itself, because those of two tenants can have the same name
 	 * @param evictionVersion the version of the entry's latest eviction
 	 */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> @Nullable T load(NonBlockingCacheEvictor.EvictionTarget entry, long evictionVersion, Callable<T> loader) {
-		List<Object> id = List.of(entry, evictionVersion);
+	<T> @Nullable T load(Cache cache, Object key, long evictionVersion, Callable<T> loader) {
+		List<Object> id = List.of(cache, key, evictionVersion);
 		FutureTask<?> load = this.running.computeIfAbsent(id, (missing) -> new FutureTask<>(loader));
 		try {
 			load.run();
 			return (T) load.get();
 		}
 		catch (ExecutionException ex) {
-			throw new Cache.ValueRetrievalException(entry.key(), loader, ex.getCause());
+			throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new Cache.ValueRetrievalException(entry.key(), loader, ex);
+			throw new Cache.ValueRetrievalException(key, loader, ex);
 		}
 		finally {
 			this.running.remove(id, load);

@@ -1,7 +1,9 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.Step;
@@ -11,10 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests a decorated cache whose removals are deferred. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -46,6 +50,22 @@ class DeferredRemovalTests {
 	}
 
 	@Test
+	void readersOfOneCacheShareALoadButThoseOfAnotherTenantDoNot() {
+		Cache otherTenant = decorate(new ConcurrentMapCache("prices"));
+		this.coordinator.evictor().evictInOrder(List.of(step(() -> {
+		}, this.removalEnds::join)), (name) -> true);
+		FutureTask<String> sharing = new FutureTask<>(() -> this.cache.get(1, () -> "loaded again"));
+		assertThat(this.cache.get(1, () -> {
+			Thread reader = new Thread(sharing);
+			reader.start();
+			await().pollDelay(Duration.ZERO).until(() -> sharing.isDone() || reader.getState() == Thread.State.WAITING);
+			assertThat(otherTenant.get(1, () -> "south")).isEqualTo("south");
+			return "north";
+		})).isEqualTo("north");
+		assertThat(sharing).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("north");
+	}
+
+	@Test
 	void removalIsDeferredWhileTheCacheRunsALoader() {
 		CompletableFuture<Thread> preparing = new CompletableFuture<>();
 		CompletableFuture<Thread> removing = new CompletableFuture<>();
@@ -55,6 +75,10 @@ class DeferredRemovalTests {
 			return "loaded";
 		});
 		assertThat(removing.join()).isNotSameAs(preparing.join());
+	}
+
+	private Cache decorate(Cache undecorated) {
+		return EvictionBroadcastingCache.of(MANAGER, undecorated, this.coordinator);
 	}
 
 	private static Step step(Runnable preparation, Runnable removal) {
