@@ -1,30 +1,45 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
+import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.Step;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.interceptor.CachePutOperation;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.times;
 
 /** Tests a decorated cache whose removals are deferred. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DeferredRemovalTests {
 
 	private static final String MANAGER = "manager";
+
+	private final List<String> sent = new ArrayList<>();
+
+	private final ClusterEventTracing tracing = spy(new ClusterEventTracing(new StaticListableBeanFactory()));
 
 	private final CacheEvictionCoordinator coordinator = createCoordinator();
 
@@ -65,6 +80,63 @@ class DeferredRemovalTests {
 		assertThat(sharing).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("north");
 	}
 
+	/** The keys 1 and 1L have the same hash code, and therefore the same lock. */
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void applicationEvictsWithoutWaitingForTheLoadOfAnotherKey(boolean isClear) {
+		this.cache.put(1L, "old");
+		beginHangingLoad(this.cache);
+		assertThat(isClear ? this.cache.invalidate() : this.cache.evictIfPresent(1L)).isTrue();
+		assertThat(this.cache.get(1L)).isNull();
+		assertThat(this.cache.evictIfPresent(2L)).isFalse();
+		assertThat(this.sent).containsExactly(isClear ? "null" : "l1", "l2");
+	}
+
+	@Test
+	void applicationReplacesAValueWithoutWaitingForItsLoad() {
+		beginHangingLoad(this.cache);
+		this.cache.forOperation(new CachePutOperation.Builder().build()).put(1, "new");
+		assertThat(this.sent).containsExactly("i1");
+	}
+
+	@Test
+	void transactionWithATransactionAwareCacheOfAnyKindWaitsForNoLoad() {
+		EvictionBroadcastingCache deferring = decorate(new TransactionAwareCacheDecorator(new ConcurrentMapCache("prices") {
+		}));
+		beginHangingLoad(deferring);
+		FailingCommitTransactionManager.run(null, () -> {
+			deferring.evict(1);
+			deferring.forOperation(new CachePutOperation.Builder().build()).put(1L, "new");
+		});
+		assertThat(this.sent).containsExactly("i1", "l1", "i1", "l1");
+	}
+
+	@Test
+	void failureOfAnotherKindOfCacheReachesTheApplicationDuringALoad() {
+		Cache failing = decorate(new ConcurrentMapCache("prices") {
+			@Override
+			public void evict(Object key) {
+				throw new IllegalStateException("on purpose");
+			}
+		});
+		beginHangingLoad(failing);
+		assertThatIllegalStateException().isThrownBy(() -> failing.evict(2));
+	}
+
+	/** Only a step that the caller waits for runs in the caller's trace. */
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void applicationWaitsALimitedTimeOnlyForAClear(boolean isClear) {
+		beginHangingLoad(this.cache);
+		if (isClear) {
+			this.cache.clear();
+		}
+		else {
+			this.cache.evict(1);
+		}
+		then(this.tracing).should(times(isClear ? 1 : 0)).propagateContext(any());
+	}
+
 	@Test
 	void removalIsDeferredWhileTheCacheRunsALoader() {
 		CompletableFuture<Thread> preparing = new CompletableFuture<>();
@@ -77,7 +149,13 @@ class DeferredRemovalTests {
 		assertThat(removing.join()).isNotSameAs(preparing.join());
 	}
 
-	private Cache decorate(Cache undecorated) {
+	private void beginHangingLoad(Cache loading) {
+		CompletableFuture<Boolean> hasBegun = new CompletableFuture<>();
+		new Thread(() -> loading.get(1, () -> hasBegun.complete(true) && this.removalEnds.join())).start();
+		hasBegun.join();
+	}
+
+	private EvictionBroadcastingCache decorate(Cache undecorated) {
 		return EvictionBroadcastingCache.of(MANAGER, undecorated, this.coordinator);
 	}
 
@@ -85,12 +163,11 @@ class DeferredRemovalTests {
 		return new Step(preparation, new EvictionTarget(MANAGER, "prices", 1), true, null, (entries) -> removal.run());
 	}
 
-	private static CacheEvictionCoordinator createCoordinator() {
+	private CacheEvictionCoordinator createCoordinator() {
 		StaticListableBeanFactory beans = new StaticListableBeanFactory();
 		CacheMeters meters = new CacheMeters(beans);
-		return new CacheEvictionCoordinator((cache, key) -> {
-		}, new NonBlockingCacheEvictor((delay) -> (task) -> {
-		}, new ClusterEventTracing(beans), meters), new RecentEvictions(() -> 0), meters,
+		return new CacheEvictionCoordinator((name, key) -> this.sent.add(String.valueOf(key)), new NonBlockingCacheEvictor((delay) -> (task) -> {
+		}, this.tracing, meters), new RecentEvictions(() -> 0), meters,
 				new GenericApplicationContext());
 	}
 
