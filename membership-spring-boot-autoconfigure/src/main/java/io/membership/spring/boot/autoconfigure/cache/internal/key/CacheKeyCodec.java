@@ -98,6 +98,22 @@ public final class CacheKeyCodec {
 		}
 	}
 
+	/**
+	 * Returns an equal key that the application cannot modify, or the key itself if it
+	 * has no parts or is unsupported.
+	 */
+	public static Object copyOf(Object key) {
+		try {
+			CacheKeyCodec codec = new CacheKeyCodec();
+			Object copy = (CompositeKey.of(key) == null) ? key
+					: decode(codec.encode(key, 1), (name, kind) -> codec.classes.get(name));
+			return isSame(key, copy) ? copy : key;
+		}
+		catch (RuntimeException ex) {
+			return key;
+		}
+	}
+
 	private static boolean isSame(Object key, Object decoded) {
 		return key.hashCode() == decoded.hashCode() && key.equals(decoded) && decoded.equals(key);
 	}

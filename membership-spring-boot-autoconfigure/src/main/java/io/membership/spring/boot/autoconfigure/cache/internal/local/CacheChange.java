@@ -11,7 +11,6 @@ import org.springframework.cache.support.NullValue;
 /**
  * An eviction or a replacement that the application has made.
  *
- * @param encodedKey the key as it was then, because the application may modify a list
  * @param replacement the new value, with {@link NullValue} for {@code null}. It is weak,
  * so that a transaction does not hold the values that the cache has dropped.
  */

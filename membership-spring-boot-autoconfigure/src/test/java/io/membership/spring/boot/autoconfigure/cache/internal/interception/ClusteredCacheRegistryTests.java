@@ -35,14 +35,14 @@ class ClusteredCacheRegistryTests {
 		this.instance.cache("renamed");
 		List.of("tenant-north", "unlisted").forEach(this.instance::entries);
 		assertThat(Stream.of("prices", "renamed", "tenant-north", "tenant-south", "unlisted")
-			.filter(this.registry::contains)).containsExactly("prices", "renamed", "tenant-north");
+			.filter(this.registry.newFilter())).containsExactly("prices", "renamed", "tenant-north");
 		assertThat(this.registry.names()).containsExactly("offers", "prices", "renamed", "tenant-north");
 	}
 
 	@Test
 	void patternNeedsNoCacheDuringTheWarmUp() {
 		this.instance.beginWarmUp();
-		assertThat(Stream.of("tenant-south", "unlisted").filter(this.registry::contains))
+		assertThat(Stream.of("tenant-south", "unlisted").filter(this.registry.newFilter()))
 			.containsExactly("tenant-south");
 	}
 

@@ -92,6 +92,17 @@ class DeferredRemovalTests {
 		assertThat(this.sent).containsExactly(isClear ? "null" : "l1", "l2");
 	}
 
+	/** The list has the hash code 1, so the load blocks its removal. */
+	@Test
+	void keyIsAMissAsItWasAtItsEviction() {
+		List<Integer> chunk = new ArrayList<>(List.of(-30));
+		this.cache.put(List.of(-30), "old");
+		beginHangingLoad(this.cache);
+		this.cache.evict(chunk);
+		chunk.clear();
+		assertThat(this.cache.get(List.of(-30))).isNull();
+	}
+
 	@Test
 	void applicationReplacesAValueWithoutWaitingForItsLoad() {
 		beginHangingLoad(this.cache);
