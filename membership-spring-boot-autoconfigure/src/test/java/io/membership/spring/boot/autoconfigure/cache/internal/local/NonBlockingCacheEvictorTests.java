@@ -39,7 +39,7 @@ import static org.mockito.Mockito.mock;
 
 /** Tests for {@link NonBlockingCacheEvictor}. */
 @ExtendWith(OutputCaptureExtension.class)
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NonBlockingCacheEvictorTests {
 
 	private final MeterRegistry meters = new SimpleMeterRegistry();
@@ -88,6 +88,17 @@ class NonBlockingCacheEvictorTests {
 		assertThat(
 				Stream.of(target("prices", 1), target("prices", 3), target("offers", 1)).map(this.evictor::isOverdue))
 			.containsExactly(true, false, false);
+	}
+
+	/** A thread that waits for a socket also counts as runnable. */
+	@Test
+	void slowRemovalIsGivenUpAlthoughItsThreadIsRunnable() {
+		evict(List.of(step(target("prices", 1), true, (entries) -> {
+			while (!this.loadsEnd.isDone()) {
+				Thread.onSpinWait();
+			}
+		})));
+		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
 	}
 
 	@Test
