@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,19 @@ public final class CrossVersionAdapter {
 		return Proxy.newProxyInstance(to, interfaces, new CrossVersionHandler(value));
 	}
 
+	/** Returns a callback that first converts its argument to its own version. */
+	@SuppressWarnings("unchecked") // The callback gets its own version of the type
+	private static Consumer<Object> translating(Object callback, ClassLoader to) {
+		return (argument) -> {
+			try {
+				((Consumer<@Nullable Object>) callback).accept(translate(argument, to));
+			}
+			catch (ReflectiveOperationException ex) {
+				throw new IllegalStateException(ex);
+			}
+		};
+	}
+
 	private static Object copy(Object original, Class<?> type) throws ReflectiveOperationException {
 		RecordComponent[] components = type.getRecordComponents();
 		Class<?>[] types = new Class<?>[components.length];
@@ -121,7 +135,10 @@ public final class CrossVersionAdapter {
 				.toArray(Class<?>[]::new);
 			Object[] translated = (arguments != null) ? arguments.clone() : new Object[0];
 			for (int i = 0; i < translated.length; i++) {
-				translated[i] = translate(translated[i], targetLoader);
+				boolean takesEngineObjects = types[i] == Consumer.class
+						&& method.getGenericParameterTypes()[i].getTypeName().contains(PACKAGE_PREFIX);
+				translated[i] = takesEngineObjects ? translating(translated[i], proxy.getClass().getClassLoader())
+						: translate(translated[i], targetLoader);
 			}
 			try {
 				Object result = counterpart(method.getDeclaringClass(), targetLoader).getMethod(method.getName(), types)
