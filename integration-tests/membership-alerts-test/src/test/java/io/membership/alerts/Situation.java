@@ -185,7 +185,9 @@ record Situation(String name, @Nullable String alert, Consumer<MonitoredCluster>
 	private static Stream<Situation> jobs() {
 		return Stream.of(failure("job throws", "JobFailed", (cluster) -> runJob(cluster, Situation::fail)),
 				failure("job without an owner", "JobLosesRuns/no-owner", (cluster) -> {
-					MonitoredInstance instance = cluster.misconfigure("c", "membership.ownership.minimum-members=9");
+					Stream.of("a", "b", "c")
+						.forEach((name) -> cluster.misconfigure(name, "membership.ownership.minimum-members=9"));
+					MonitoredInstance instance = cluster.get("c");
 					cluster.every(1, (i) -> instance.context.getBean(MonitoredInstance.Reports.class).write());
 				}), failure("call gets no connection", "JobFailed", (cluster) -> runJob(cluster, () -> {
 					throw new CannotCreateTransactionException("The pool is empty");
