@@ -122,7 +122,10 @@ public final class CacheKeyTypes {
 		return type;
 	}
 
-	/** Reads the class file, without loading the class. */
+	/**
+	 * Reads the class file, without loading the class. A native image has no class files,
+	 * so it fails here and clears the cache.
+	 */
 	private static String readSuperclass(String name) {
 		try (InputStream file = new ClassPathResource(name.replace('.', '/') + ".class").getInputStream()) {
 			return String.valueOf(new ClassReader(file).getSuperName()).replace('/', '.');
