@@ -1,6 +1,8 @@
 package io.membership.benchmark.engine;
 
 import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
@@ -23,10 +25,15 @@ final class HazelcastDriver implements BenchmarkNodeLauncher {
 	 */
 	private static final int JOIN_TIMEOUT_SECONDS = 120;
 
+	static {
+		// The other products also log only warnings
+		Logger.getGlobal().getParent().setLevel(Level.WARNING);
+	}
+
 	@Override
 	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) {
 		Config config = new Config().setClusterName("benchmark").setInstanceName(String.valueOf(port));
-		config.setProperty("hazelcast.logging.type", "slf4j").setProperty("hazelcast.phone.home.enabled", "false");
+		config.setProperty("hazelcast.phone.home.enabled", "false");
 		if (EngineVariant.current() == EngineVariant.TUNED) {
 			config.setProperty("hazelcast.heartbeat.interval.seconds", "1")
 				.setProperty("hazelcast.max.no.heartbeat.seconds",

@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 
 import org.jgroups.JChannel;
@@ -37,6 +39,11 @@ final class JGroupsDriver implements BenchmarkNodeLauncher {
 	 * The size of the port range from which each node takes a diagnostics port.
 	 */
 	private static final int DIAGNOSTICS_PORT_RANGE = 1000;
+
+	static {
+		// The other products also log only warnings
+		Logger.getGlobal().getParent().setLevel(Level.WARNING);
+	}
 
 	@Override
 	public BenchmarkNode start(int port, List<Integer> seeds, NodeEventWriter eventWriter) throws Exception {
