@@ -90,7 +90,8 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 			case SCALECUBE -> "/io/(?:scalecube|netty|projectreactor)/|/org/reactivestreams/|" + LOGBACK;
 			case JGROUPS -> "/org/jgroups/";
 			case HAZELCAST -> "/com/hazelcast/";
-			case PEKKO -> "/org/(?:apache/pekko|scala-lang|agrona)/|/com/(?:typesafe|hierynomus)/|" + LOGBACK;
+			case PEKKO ->
+				"/org/(?:apache/pekko|scala-lang|agrona|reactivestreams)/|/com/(?:typesafe|hierynomus)/|" + LOGBACK;
 		});
 		return Stream.of(JavaCommand.CLASS_PATH.split(File.pathSeparator, -1))
 			.filter((entry) -> own.matcher(new File(entry).toURI().getPath()).find())
@@ -164,6 +165,8 @@ enum BenchmarkedJvmLibrary implements BenchmarkedEngine {
 		JavaCommand command = JavaCommand.of(EngineDriverProcess.class, driver().getName())
 			.withOptions("-cp", String.join(File.pathSeparator, classPath()))
 			.withOptions("-Xmx2g", "-XX:TieredStopAtLevel=4", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError")
+			// By default, a full collection may leave dead objects in place
+			.withOptions("-XX:MarkSweepDeadRatio=0")
 			.withPrefix(site.command());
 		return new LineProtocolEngineProcess(
 				((this == HAZELCAST) ? command.withOptions(HAZELCAST_JVM_OPTIONS) : command).start(lines));
