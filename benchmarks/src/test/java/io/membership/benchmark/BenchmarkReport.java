@@ -106,7 +106,7 @@ public final class BenchmarkReport {
 							"metadata change"),
 					(product) -> List.of(value(product.id(), FORMATION),
 							value(product.id(), BenchmarkScenarios.ALL_FROM_LAST), time(product.id(), LEAVE),
-							time(product.id(), PAYLOAD)));
+							BenchmarkedEngines.of(product.id()).hasPayload() ? time(product.id(), PAYLOAD) : ABSENT));
 			case "traffic" -> table(List.of("without encryption", "encrypted"),
 					(product) -> List.of(value(product.id(), BYTES), value(product.encryptedId(), BYTES)));
 			case "resources" -> table(
@@ -127,7 +127,7 @@ public final class BenchmarkReport {
 				.flatMap((engine) -> engine.machines().stream())
 				.distinct()
 				.sorted()
-				.collect(Collectors.joining(" and ", "All nodes shared ", ".\n"));
+				.collect(Collectors.joining(" or ", "All nodes shared ", ".\n"));
 			case "commit" -> this.results.ofAllEngines()
 				.stream()
 				.filter((engine) -> engine.title().startsWith(BenchmarkedEngines.SUBJECT))
@@ -136,7 +136,7 @@ public final class BenchmarkReport {
 				.map(MatchResult::group)
 				.distinct()
 				.sorted()
-				.collect(Collectors.joining("` and `", "The clusters of `membership` ran the commit `", "`.\n"));
+				.collect(Collectors.joining("` or `", "The clusters of `membership` ran the commit `", "`.\n"));
 			default -> throw new IllegalArgumentException("Unknown table '" + name + "'");
 		};
 	}
