@@ -15,8 +15,6 @@ class BenchmarkReportTests {
 
 	private static final String KILLED = BenchmarkScenarios.KILL + BenchmarkScenarios.LAST;
 
-	private static final String FROZEN = BenchmarkScenarios.STOP + BenchmarkScenarios.LAST;
-
 	private static final Path ROOT = Path.of("..");
 
 	@TempDir

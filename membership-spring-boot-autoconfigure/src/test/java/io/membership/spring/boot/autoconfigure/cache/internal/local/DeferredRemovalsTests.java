@@ -22,9 +22,6 @@ class DeferredRemovalsTests {
 
 	private static final int FITTING_KEYS = DeferredRemovals.MAX_BYTES / (2 * LONG_KEY.length()) - 1;
 
-	private static final Runnable NOTHING = () -> {
-	};
-
 	private final Queue<Runnable> threads = new ArrayDeque<>();
 
 	private final Queue<Runnable> checks = new ArrayDeque<>();
@@ -61,7 +58,7 @@ class DeferredRemovalsTests {
 	void keyIsAMissUntilItIsRemovedForEachTenant() {
 		Queue<Boolean> wasMiss = new ArrayDeque<>();
 		IntStream.range(0, 2)
-			.forEach((tenant) -> this.removals.add(new Step(NOTHING, target("prices", 1), true, tenant,
+			.forEach((tenant) -> this.removals.add(new Step(this::ignore, target("prices", 1), true, tenant,
 					(entries) -> wasMiss.add(this.removals.covers(entries)))));
 		this.threads.remove().run();
 		assertThat(wasMiss).containsExactly(true, true);
@@ -81,8 +78,11 @@ class DeferredRemovalsTests {
 	}
 
 	private void add(String cache, Object key) {
-		this.removals.add(new Step(NOTHING, target(cache, key), true, null, (entries) -> {
+		this.removals.add(new Step(this::ignore, target(cache, key), true, null, (entries) -> {
 		}));
+	}
+
+	private void ignore() {
 	}
 
 	private static EvictionTarget target(String cache, Object key) {

@@ -77,7 +77,7 @@ enum CommonPool {
 			pool.setMinPoolSize(1);
 			pool.setMaxPoolSize(1);
 			pool.setCheckoutTimeout((int) WAIT.toMillis());
-			return new Opened(pool, pool::close);
+			return new Opened(pool, pool);
 		}
 	};
 
