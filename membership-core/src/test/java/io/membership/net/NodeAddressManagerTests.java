@@ -2,6 +2,7 @@ package io.membership.net;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -232,6 +233,16 @@ class NodeAddressManagerTests {
 		assertThat(unknown.ipv4BehindHostName(unknown.boundUri())).isZero();
 		assertThat(known.listensAt(192 << 24 | 168 << 16 | 1)).isTrue();
 		assertThat(known.listensAt(10 << 24 | 2)).isFalse();
+	}
+
+	@Test
+	void nodeListensAtTheLoopbackAddressOnlyOnItsOwnPort() {
+		NodeAddressManager manager = new NodeAddressManager(new FakeAddressPlatform().with("eth0", "10.0.0.1"), null, 7,
+				false, null, 0);
+		MemberUri self = manager.boundUri();
+		assertThat(manager.listensAt(new InetSocketAddress("127.0.1.1", self.port()))).isTrue();
+		assertThat(manager.listensAt(new InetSocketAddress("127.0.1.1", self.port() + 1))).isFalse();
+		assertThat(manager.listensAt(new InetSocketAddress("10.0.0.2", self.port()))).isFalse();
 	}
 
 	@Test

@@ -87,6 +87,12 @@ public final class OwnAddressMonitor {
 		}
 	}
 
+	/** Returns whether the cached address of a URI is one of this node's socket. */
+	public boolean listensAt(MemberUri uri) {
+		InetSocketAddress address = this.addressBook.cachedAddress(uri);
+		return address != null && this.addressManager.listensAt(address);
+	}
+
 	/** Returns whether this node's host name resolved to an address of another host. */
 	public boolean nameHasForeignAddress() {
 		return this.addressManager.hasForeignAddress(this.memberList.self().uri());

@@ -66,6 +66,16 @@ public interface AddressResolver {
 	}
 
 	/**
+	 * Returns whether a URI leads to this node's socket, which may have more addresses
+	 * than the advertised one.
+	 * @param uri the URI to look up
+	 * @return {@code false} also if the address of the URI is not known yet
+	 */
+	default boolean listensAt(MemberUri uri) {
+		return false;
+	}
+
+	/**
 	 * Starts an asynchronous lookup of dynamically discovered seeds.
 	 * @param listener receives all known seeds each time they may have changed
 	 */

@@ -88,6 +88,17 @@ class IsolationDetectorTests {
 	}
 
 	@Test
+	void warningSaysThatTheOnlySeedIsAnotherAddressOfThisNode() {
+		VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS).begin();
+		node.environment().listenAt(VirtualSwimCluster.uri(2));
+		node.protocol().join(List.of(VirtualSwimCluster.uri(2)), 0);
+		this.cluster.advance(Duration.ofSeconds(15));
+		assertThat(this.log.messages()).singleElement()
+			.asString()
+			.contains("the node itself: [" + VirtualSwimCluster.uri(2) + "]", "Set membership.seeds");
+	}
+
+	@Test
 	void abandonedRejoinAddressDoesNotMakeTheLastMemberIsolated() {
 		begin(2, MembershipOptions.DEFAULTS);
 		VirtualNode last = this.nodes.get(0);
