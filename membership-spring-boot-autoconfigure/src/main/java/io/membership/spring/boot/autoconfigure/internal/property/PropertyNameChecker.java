@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +66,8 @@ public final class PropertyNameChecker {
 
 	/**
 	 * The name length at which typo detection allows two edits instead of one. A shorter
-	 * name counts as a typo only if it is within one edit of a known name.
+	 * name counts as a typo only if it is within one edit of a known name, or has two
+	 * letters swapped.
 	 */
 	private static final int LONG_NAME_LENGTH = PREFIX.length() + 8;
 
@@ -223,9 +225,15 @@ public final class PropertyNameChecker {
 		String lowerCase = name.toLowerCase(Locale.ROOT);
 		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
 		return !this.known.isEmpty() && !isKnown(lowerCase, isVariable)
-				&& !(isVariable && KUBERNETES_SERVICE_VARIABLE.matcher(lowerCase).matches())
+				&& !(isVariable && isSetByKubernetes(lowerCase, source.getProperty(name)))
 				&& this.groups.stream().noneMatch((group) -> group.matches(lowerCase, isVariable))
 				&& remedy(name, source) == null;
+	}
+
+	/** Kubernetes sets {@code NAME_PORT} to a URL, whereas a user sets it to a number. */
+	private static boolean isSetByKubernetes(String lowerCase, @Nullable Object value) {
+		return KUBERNETES_SERVICE_VARIABLE.matcher(lowerCase).matches() && (lowerCase.contains("_service_")
+				|| lowerCase.contains("_port_") || String.valueOf(value).contains("://"));
 	}
 
 	boolean isKnown(String lowerCase, boolean isVariable) {
@@ -290,11 +298,16 @@ public final class PropertyNameChecker {
 	@Nullable String findSimilarProperty(String lowerCase, boolean isVariable) {
 		String letters = letters(lowerCase);
 		return this.known.stream()
-			.filter((property) -> property.isPrefixOf(lowerCase, isVariable)
-					|| editDistance(letters, property.letters()) <= ((letters.length() < LONG_NAME_LENGTH) ? 1 : 2))
+			.filter((property) -> property.isPrefixOf(lowerCase, isVariable) || isTypo(letters, property.letters()))
 			.min(Comparator.comparingInt((property) -> editDistance(letters, property.letters())))
 			.map(KnownProperty::name)
 			.orElse(this.known.isEmpty() ? null : PropertySynonyms.find(letters));
+	}
+
+	private static boolean isTypo(String letters, String known) {
+		int distance = editDistance(letters, known);
+		return distance <= 1 || (distance == 2 && (letters.length() >= LONG_NAME_LENGTH
+				|| Arrays.equals(letters.chars().sorted().toArray(), known.chars().sorted().toArray())));
 	}
 
 	private static String letters(String lowerCase) {

@@ -54,6 +54,21 @@ class PropertyNameCheckerTests {
 			.endsWith("Did you mean 'membership." + property + "'?");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "prot, port", "sedes, seeds", "adderss, address" })
+	void shortNameWithSwappedLettersCausesAWarning(String name, String property) {
+		assertThat(warnings("membership." + name)).singleElement()
+			.asString()
+			.endsWith("Did you mean 'membership." + property + "'?");
+	}
+
+	@Test
+	void variableForAPortIsListedUnlessKubernetesHasSetIt(CapturedOutput output) {
+		check(Map.of(), Map.of("MEMBERSHIP_UDP_PORT", "4000", "MEMBERSHIP_API_PORT", "tcp://10.96.0.7:80",
+				"MEMBERSHIP_API_SERVICE_PORT", "80", "MEMBERSHIP_API_PORT_80_TCP_PORT", "80"));
+		assertThat(output).contains(": MEMBERSHIP_UDP_PORT. ");
+	}
+
 	@Test
 	void oneInfoLineListsOtherUnknownNamesWithoutTheirValues(CapturedOutput output) {
 		check(Map.of("membership.quorum", "hunter2", "membership.peers[0]", "a", "membership.peers[1]", "b",
