@@ -83,8 +83,10 @@ public final class ListPropertyParser {
 				parsed.add(parser.apply(value));
 			}
 			catch (IllegalArgumentException ex) {
-				throw new InvalidMembershipPropertyException(property + "[" + i + "]", value, reason.apply(ex), remedy,
-						ex);
+				// The URL of a former registry may contain a password
+				boolean isSecret = value.contains("@");
+				throw new InvalidMembershipPropertyException(property + "[" + i + "]", isSecret ? null : value,
+						reason.apply(ex), remedy, isSecret ? null : ex);
 			}
 		}
 		return List.copyOf(parsed);

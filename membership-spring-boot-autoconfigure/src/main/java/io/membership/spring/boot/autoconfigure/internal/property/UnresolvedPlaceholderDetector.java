@@ -15,7 +15,7 @@ public final class UnresolvedPlaceholderDetector {
 
 	private static final String PLACEHOLDER_PREFIX = "${";
 
-	private static final String TEST_REMEDY = " In a test, add the dependency "
+	private static final String TEST_REMEDY = "In a test, add the dependency "
 			+ "io.membership:membership-spring-boot-starter-test instead, which supplies the missing value.";
 
 	/**
@@ -45,12 +45,14 @@ public final class UnresolvedPlaceholderDetector {
 			throw new InvalidMembershipPropertyException(property, null,
 					placeholder.matches() ? "The placeholder '${" + placeholder.group(1) + "}' could not be resolved"
 							: "The placeholder could not be resolved",
-					isInTest() ? remedy + TEST_REMEDY : remedy);
+					withTestRemedy(remedy));
 		}
 	}
 
-	private static boolean isInTest() {
-		return ClassUtils.isPresent("org.springframework.test.context.TestContext", null);
+	/** Adds the remedy for tests on a new line, if this JVM runs tests. */
+	static String withTestRemedy(String remedy) {
+		return ClassUtils.isPresent("org.springframework.test.context.TestContext", null)
+				? remedy + System.lineSeparator() + TEST_REMEDY : remedy;
 	}
 
 }
