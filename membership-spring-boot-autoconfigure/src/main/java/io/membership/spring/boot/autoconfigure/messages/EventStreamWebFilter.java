@@ -28,6 +28,9 @@ final class EventStreamWebFilter implements WebFilter {
 
 	private static final String TOMCAT_STREAM_CLOSED = "org.apache.coyote.CloseNowException";
 
+	/** Spring reports this when Tomcat stops while a write waits for the client. */
+	private static final String ASYNC_TIMEOUT = "Async operation timeout.";
+
 	private final BooleanSupplier isShuttingDown;
 
 	EventStreamWebFilter(BooleanSupplier isShuttingDown) {
@@ -42,12 +45,13 @@ final class EventStreamWebFilter implements WebFilter {
 	}
 
 	/**
-	 * Netty uses an exception of the JDK, which the application can throw too. That
-	 * exception therefore counts only during the shutdown.
+	 * Netty and Spring use exceptions of the JDK, which the application can throw too.
+	 * Those exceptions therefore count only during the shutdown.
 	 */
 	private boolean isClosedByServer(Throwable error) {
+		boolean isClosed = error instanceof ClosedChannelException || ASYNC_TIMEOUT.equals(error.getMessage());
 		return TOMCAT_STREAM_CLOSED.equals(error.getClass().getName())
-				|| (error instanceof ClosedChannelException && this.isShuttingDown.getAsBoolean());
+				|| (isClosed && this.isShuttingDown.getAsBoolean());
 	}
 
 	private static void disableBuffering(ServerHttpResponse response) {

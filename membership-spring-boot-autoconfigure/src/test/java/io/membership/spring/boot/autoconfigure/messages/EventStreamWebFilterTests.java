@@ -44,6 +44,14 @@ class EventStreamWebFilterTests {
 		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new ClosedChannelException()));
 	}
 
+	@Test
+	void asyncTimeoutIsAnErrorUntilTheShutdown() {
+		Exception timeout = new IllegalStateException("Async operation timeout.");
+		assertThatException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, timeout)).isSameAs(timeout);
+		this.isShuttingDown = true;
+		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, timeout));
+	}
+
 	private void filter(MediaType type, Exception error) {
 		MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.get("/"));
 		exchange.getResponse().getHeaders().setContentType(type);
