@@ -80,6 +80,7 @@ class RecoveryFromErrorsTests {
 				if (++shortages % SHORTAGES_PER_CHECK == 0) {
 					stopped = instances.awaitProgress();
 				}
+				// The instances start new work between two shortages
 				Thread.sleep(100);
 			}
 			Files.writeString(Path.of(arguments[0]), "shortages=" + shortages + " stopped=" + stopped,
@@ -102,6 +103,7 @@ class RecoveryFromErrorsTests {
 					// Smaller blocks may still fit
 				}
 			}
+			// Other threads need time to allocate while the heap is full
 			Thread.sleep(20);
 			ballast = none;
 		}
