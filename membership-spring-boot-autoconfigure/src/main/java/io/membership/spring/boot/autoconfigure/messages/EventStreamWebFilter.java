@@ -28,9 +28,6 @@ final class EventStreamWebFilter implements WebFilter {
 
 	private static final String TOMCAT_STREAM_CLOSED = "org.apache.coyote.CloseNowException";
 
-	/** Spring reports this when Tomcat stops while a write waits for the client. */
-	private static final String ASYNC_TIMEOUT = "Async operation timeout.";
-
 	private final BooleanSupplier isShuttingDown;
 
 	EventStreamWebFilter(BooleanSupplier isShuttingDown) {
@@ -45,13 +42,12 @@ final class EventStreamWebFilter implements WebFilter {
 	}
 
 	/**
-	 * Netty and Spring use exceptions of the JDK, which the application can throw too.
-	 * Those exceptions therefore count only during the shutdown.
+	 * Netty uses an exception of the JDK, which the application can throw too. That
+	 * exception therefore counts only during the shutdown.
 	 */
 	private boolean isClosedByServer(Throwable error) {
-		boolean isClosed = error instanceof ClosedChannelException || ASYNC_TIMEOUT.equals(error.getMessage());
 		return TOMCAT_STREAM_CLOSED.equals(error.getClass().getName())
-				|| (isClosed && this.isShuttingDown.getAsBoolean());
+				|| (error instanceof ClosedChannelException && this.isShuttingDown.getAsBoolean());
 	}
 
 	private static void disableBuffering(ServerHttpResponse response) {

@@ -44,12 +44,12 @@ class EventStreamWebFilterTests {
 		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new ClosedChannelException()));
 	}
 
+	/** Tomcat waits two seconds for a timed-out request that ends without the error. */
 	@Test
-	void asyncTimeoutIsAnErrorUntilTheShutdown() {
+	void asyncTimeoutStaysAnErrorDuringTheShutdown() {
 		Exception timeout = new IllegalStateException("Async operation timeout.");
-		assertThatException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, timeout)).isSameAs(timeout);
 		this.isShuttingDown = true;
-		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, timeout));
+		assertThatException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, timeout)).isSameAs(timeout);
 	}
 
 	private void filter(MediaType type, Exception error) {

@@ -91,7 +91,7 @@ class StreamCompletionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "MVC, graceful", "MVC, immediate", "WEBFLUX_ON_TOMCAT, graceful", "WEBFLUX_ON_NETTY, graceful" })
+	@CsvSource({ "MVC, graceful", "MVC, immediate", "WEBFLUX_ON_NETTY, graceful" })
 	void shutdownWithAStalledHttp2ClientLogsNoError(Server kind, String shutdown, CapturedOutput output)
 			throws Exception {
 		ConfigurableApplicationContext server = start(kind, "server.shutdown=" + shutdown);
@@ -99,6 +99,22 @@ class StreamCompletionTests {
 			server.close();
 		}
 		assertThat(output).doesNotContain("ERROR");
+	}
+
+	/**
+	 * Tomcat either closes the stream or times the request out. Spring logs a timeout
+	 * once, and Tomcat logs it again for the servlet.
+	 */
+	@Test
+	void webFluxShutdownOnTomcatLogsAtMostTheTimeoutOfAStalledHttp2Client(CapturedOutput output) throws Exception {
+		ConfigurableApplicationContext server = start(Server.WEBFLUX_ON_TOMCAT, "server.shutdown=graceful");
+		try (InputStream unread = openAndFill(server, HttpClient.Version.HTTP_2)) {
+			server.close();
+		}
+		boolean hasTimedOut = output.getAll().contains("Async operation timeout.");
+		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("ERROR"))
+			.allMatch((line) -> line.contains("Async operation timeout.")
+					|| (hasTimedOut && line.contains("servlet [httpHandlerServlet]")));
 	}
 
 	@Test
