@@ -25,6 +25,7 @@ import io.membership.MembershipBuilder;
 import io.membership.SeedProvider;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
+import io.membership.testsupport.PostgreSqlServer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,7 +84,7 @@ class PostgreSqlSeedDiscoveryTests {
 	@Test
 	void schemaScriptSucceedsWhileAnotherInstanceCreatesItsTable() throws Exception {
 		this.database.start();
-		DataSource dataSource = this.database.dataSource();
+		DataSource dataSource = dataSource();
 		SchemaScript script = new SchemaScript(SeedTable.class, "postgresql", dataSource);
 		try (Connection other = dataSource.getConnection(); Statement statement = other.createStatement()) {
 			other.setAutoCommit(false);
@@ -141,7 +142,7 @@ class PostgreSqlSeedDiscoveryTests {
 	@Test
 	void concurrentRenewalsOfOneUriInsertOneRow() throws Exception {
 		this.database.start();
-		SeedTable table = new SeedTable(this.database.dataSource(), SeedTable.DEFAULT_NAME);
+		SeedTable table = new SeedTable(dataSource(), SeedTable.DEFAULT_NAME);
 		provider(() -> MemberUri.parse("one:3301")).seeds();
 		ExecutorService threads = Executors.newFixedThreadPool(10);
 		try {
@@ -163,9 +164,9 @@ class PostgreSqlSeedDiscoveryTests {
 	@Test
 	void tableCanBeInTheApplicationsSchema() throws Exception {
 		this.database.start();
-		JdbcClient.create(this.database.dataSource()).sql("CREATE ROLE shop LOGIN").update();
-		JdbcClient.create(this.database.dataSource()).sql("CREATE SCHEMA shop AUTHORIZATION shop").update();
-		PGSimpleDataSource dataSource = this.database.dataSource();
+		JdbcClient.create(dataSource()).sql("CREATE ROLE shop LOGIN").update();
+		JdbcClient.create(dataSource()).sql("CREATE SCHEMA shop AUTHORIZATION shop").update();
+		PGSimpleDataSource dataSource = dataSource();
 		dataSource.setUser("shop");
 		dataSource.setCurrentSchema("public");
 		Supplier<MemberUri> self = () -> MemberUri.parse("one:3301");
@@ -177,7 +178,14 @@ class PostgreSqlSeedDiscoveryTests {
 	}
 
 	private JdbcSeedProvider provider(Supplier<MemberUri> self) {
-		return provider(this.database.dataSource(), SeedTable.DEFAULT_NAME, self);
+		return provider(dataSource(), SeedTable.DEFAULT_NAME, self);
+	}
+
+	private PGSimpleDataSource dataSource() {
+		PGSimpleDataSource dataSource = new PGSimpleDataSource();
+		dataSource.setUrl(this.database.url());
+		dataSource.setUser(PostgreSqlServer.USER);
+		return dataSource;
 	}
 
 	private static JdbcSeedProvider provider(DataSource dataSource, String name, Supplier<MemberUri> self) {

@@ -1,31 +1,30 @@
-package io.membership.spring.boot.autoconfigure.jdbc;
+package io.membership.testsupport;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-import javax.sql.DataSource;
-
-import io.membership.testsupport.Programs;
-import io.membership.testsupport.ServerPorts;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.ds.PGSimpleDataSource;
-
-import org.springframework.util.FileSystemUtils;
 
 /**
  * A real PostgreSQL server with an empty database, on a free loopback port.
  */
-final class PostgreSqlServer implements AutoCloseable {
+public final class PostgreSqlServer implements AutoCloseable {
 
-	/** The user that runs the server, because PostgreSQL refuses to run as root. */
-	private static final String USER = "postgres";
+	/**
+	 * The superuser, which also runs the server because PostgreSQL refuses to run as
+	 * root.
+	 */
+	public static final String USER = "postgres";
 
 	private final Path programs;
 
@@ -45,7 +44,7 @@ final class PostgreSqlServer implements AutoCloseable {
 	 * Initializes a server without starting it, or skips the test if PostgreSQL is not
 	 * installed.
 	 */
-	static PostgreSqlServer create() throws IOException, InterruptedException {
+	public static PostgreSqlServer create() throws IOException, InterruptedException {
 		Path programs = Programs.require("initdb").getParent();
 		Path folder = Files.createTempDirectory("membership-postgresql");
 		if (isRoot()) {
@@ -78,18 +77,30 @@ final class PostgreSqlServer implements AutoCloseable {
 			.start();
 	}
 
-	void start() throws IOException {
+	public void start() throws IOException, InterruptedException {
 		this.process = run("postgres", "-D", this.folder.resolve("data").toString(), "-p", String.valueOf(this.port),
 				"-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=", "-c", "fsync=off");
-		DataSource dataSource = dataSource();
-		Awaitility.await().ignoreExceptions().until(() -> {
-			dataSource.getConnection().close();
-			return true;
-		});
+		awaitConnection(this.process);
+	}
+
+	private void awaitConnection(Process server) throws IOException, InterruptedException {
+		long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+		while (true) {
+			try {
+				DriverManager.getConnection(url(), USER, "").close();
+				return;
+			}
+			catch (SQLException ex) {
+				if (server.waitFor(50, TimeUnit.MILLISECONDS) || deadline - System.nanoTime() <= 0) {
+					throw new IOException("PostgreSQL did not start: " + Files.readString(this.folder.resolve("log")),
+							ex);
+				}
+			}
+		}
 	}
 
 	/** Stops the server immediately, and disconnects all clients. */
-	void stop() throws IOException, InterruptedException {
+	public void stop() throws IOException, InterruptedException {
 		Process running = this.process;
 		if (running != null) {
 			signal("INT");
@@ -101,11 +112,11 @@ final class PostgreSqlServer implements AutoCloseable {
 	}
 
 	/** Suspends the server, so that connections are accepted but get no response. */
-	void suspend() throws IOException, InterruptedException {
+	public void suspend() throws IOException, InterruptedException {
 		signal("STOP");
 	}
 
-	void resume() throws IOException, InterruptedException {
+	public void resume() throws IOException, InterruptedException {
 		signal("CONT");
 	}
 
@@ -114,21 +125,18 @@ final class PostgreSqlServer implements AutoCloseable {
 		new ProcessBuilder("kill", "-" + name, String.valueOf(running.pid())).start().waitFor();
 	}
 
-	String url() {
+	public String url() {
 		return "jdbc:postgresql://127.0.0.1:" + this.port + "/postgres";
-	}
-
-	PGSimpleDataSource dataSource() {
-		PGSimpleDataSource dataSource = new PGSimpleDataSource();
-		dataSource.setUrl(url());
-		dataSource.setUser(USER);
-		return dataSource;
 	}
 
 	@Override
 	public void close() throws IOException, InterruptedException {
 		stop();
-		FileSystemUtils.deleteRecursively(this.folder);
+		try (Stream<Path> files = Files.walk(this.folder)) {
+			for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+				Files.delete(file);
+			}
+		}
 	}
 
 }
