@@ -24,6 +24,9 @@ enum LibraryVersion {
 	/** The release {@code f6d0a6e1}, which has no computed lock names. */
 	WITHOUT_COMPUTED_NAMES(loader("engines/06-f6d0a6e", "autoconfigure-f6d0a6e")),
 
+	/** The release {@code d8db571c}, the first that has computed lock names. */
+	FIRST_WITH_COMPUTED_NAMES(loader("engines/07-d8db571", "autoconfigure-d8db571")),
+
 	/** The latest release. */
 	RELEASED(loader("membership-core", "membership-spring-boot-autoconfigure")),
 

@@ -39,7 +39,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 	static Stream<Arguments> upgradesAndRollbacks() {
 		return Stream
 			.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.WITHOUT_TIME_LIMITS,
-					LibraryVersion.WITHOUT_COMPUTED_NAMES, LibraryVersion.RELEASED)
+					LibraryVersion.WITHOUT_COMPUTED_NAMES, LibraryVersion.FIRST_WITH_COMPUTED_NAMES,
+					LibraryVersion.RELEASED)
 			.flatMap((old) -> Stream.of(Arguments.of(old, LibraryVersion.CURRENT),
 					Arguments.of(LibraryVersion.CURRENT, old)));
 	}
@@ -75,9 +76,10 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 
 	@ParameterizedTest
 	@CsvSource({ "RELEASED, CURRENT, @yearly", "RELEASED, CURRENT, @monthly", "CURRENT, RELEASED, @yearly",
-			"WITHOUT_COMPUTED_NAMES, CURRENT, @yearly", "CURRENT, WITHOUT_COMPUTED_NAMES, @yearly",
-			"WITHOUT_TIME_LIMITS, CURRENT, @yearly", "WITHOUT_TIME_LIMITS, CURRENT, @monthly",
-			"CURRENT, WITHOUT_TIME_LIMITS, @yearly" })
+			"FIRST_WITH_COMPUTED_NAMES, CURRENT, @yearly", "FIRST_WITH_COMPUTED_NAMES, CURRENT, @monthly",
+			"CURRENT, FIRST_WITH_COMPUTED_NAMES, @yearly", "WITHOUT_COMPUTED_NAMES, CURRENT, @yearly",
+			"CURRENT, WITHOUT_COMPUTED_NAMES, @yearly", "WITHOUT_TIME_LIMITS, CURRENT, @yearly",
+			"WITHOUT_TIME_LIMITS, CURRENT, @monthly", "CURRENT, WITHOUT_TIME_LIMITS, @yearly" })
 	void runThatOneVersionStoppedIsResumedByTheOther(LibraryVersion first, LibraryVersion second, String cron) {
 		TestDatabase shared = newDatabase();
 		ExclusiveJobTestApplication before = newInstance(first, shared.url());
@@ -186,8 +188,8 @@ abstract class RollingUpgradeContract extends DatabaseContract {
 		ExclusiveJobTestApplication previous = null;
 		for (LibraryVersion version : List.of(LibraryVersion.WITHOUT_RUN_HISTORY, LibraryVersion.CURRENT,
 				LibraryVersion.WITHOUT_TIME_LIMITS, LibraryVersion.CURRENT, LibraryVersion.WITHOUT_COMPUTED_NAMES,
-				LibraryVersion.CURRENT, LibraryVersion.RELEASED, LibraryVersion.CURRENT,
-				LibraryVersion.WITHOUT_RUN_HISTORY)) {
+				LibraryVersion.CURRENT, LibraryVersion.FIRST_WITH_COMPUTED_NAMES, LibraryVersion.CURRENT,
+				LibraryVersion.RELEASED, LibraryVersion.CURRENT, LibraryVersion.WITHOUT_RUN_HISTORY)) {
 			ExclusiveJobTestApplication next = newInstance(version, shared.url()).with("cron=* * * * * *");
 			next.withJob((version == LibraryVersion.CURRENT) ? currentJob : ScheduledJobs.Cron.class, (valid) -> {
 				int concurrent = running.incrementAndGet();

@@ -70,6 +70,8 @@ final class CachingInstance {
 
 	private boolean hasService;
 
+	private Supplier<CacheManager> cacheManager = () -> new CachedService.ObservedCacheManager(this::onRemoval);
+
 	private CompletableFuture<Boolean> slowLoadsMayEnd = new CompletableFuture<>();
 
 	private volatile Consumer<Removal> afterRemoval = (removal) -> {
@@ -86,6 +88,7 @@ final class CachingInstance {
 		this.host = network.host(name);
 		this.version = switch (kind) {
 			case RELEASE_WITH_EVENTS_ONLY -> ReleasedStarterClassLoader.EVENTS_ONLY;
+			case FIRST_CONNECTED_RELEASE -> ReleasedStarterClassLoader.FIRST_CONNECTED;
 			case LATEST_RELEASE -> ReleasedStarterClassLoader.LATEST;
 			default -> getClass().getClassLoader();
 		};
@@ -97,6 +100,11 @@ final class CachingInstance {
 	CachingInstance withService() {
 		this.hasService = true;
 		return this;
+	}
+
+	/** Replaces the cache manager that records removals. */
+	void useCacheManager(Supplier<CacheManager> cacheManager) {
+		this.cacheManager = cacheManager;
 	}
 
 	/** Starts the application, and runs the warm-up before its node joins. */
@@ -113,7 +121,7 @@ final class CachingInstance {
 		// The context's own reader has kept the default class loader for conditions
 		AnnotatedBeanDefinitionReader reader = new AnnotatedBeanDefinitionReader(this.context);
 		registerPlatform(typeOf(Platform.class));
-		this.context.registerBean(CacheManager.class, () -> new CachedService.ObservedCacheManager(this::onRemoval));
+		this.context.registerBean(CacheManager.class, this.cacheManager);
 		if (this.hasService) {
 			reader.register(CachedService.Caching.class, CachedService.class);
 		}
@@ -320,6 +328,9 @@ final class CachingInstance {
 		 * It runs a release that has no connections for evictions, and keeps no order.
 		 */
 		RELEASE_WITH_EVENTS_ONLY,
+
+		/** It runs the first release that has connections for evictions. */
+		FIRST_CONNECTED_RELEASE,
 
 		/** It runs the latest release, and is connected. */
 		LATEST_RELEASE,

@@ -18,6 +18,10 @@ final class ReleasedStarterClassLoader extends URLClassLoader {
 	static final ReleasedStarterClassLoader EVENTS_ONLY = new ReleasedStarterClassLoader("engines/06-f6d0a6e.jar",
 			"autoconfigure-f6d0a6e.jar");
 
+	/** The release {@code d8db571c}, the first that sends evictions over connections. */
+	static final ReleasedStarterClassLoader FIRST_CONNECTED = new ReleasedStarterClassLoader("engines/07-d8db571.jar",
+			"autoconfigure-d8db571.jar");
+
 	static final ReleasedStarterClassLoader LATEST = new ReleasedStarterClassLoader("membership-core.jar",
 			"membership-spring-boot-autoconfigure.jar");
 
