@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +29,13 @@ final class CacheCluster implements AutoCloseable {
 	}
 
 	CachingInstance join(Kind kind, String... properties) {
+		return join(kind, (instance) -> {
+		}, properties);
+	}
+
+	CachingInstance join(Kind kind, Consumer<CachingInstance> beforeStart, String... properties) {
 		CachingInstance instance = new CachingInstance(this.network, "app" + this.startCount++, kind, (key) -> key);
+		beforeStart.accept(instance);
 		String seeds = this.instances.stream()
 			.limit(3)
 			.map((other) -> other + ":3301")
