@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +17,17 @@ import java.util.stream.IntStream;
 import org.springframework.util.Assert;
 
 /**
- * Measures the time from an eviction on one instance until the entry is removed on
- * another, beside Hazelcast's near cache and Redis' client-side caching. The products
- * take turns in short rounds. All instances but the Redis server run in this process, so
- * they share a clock. Run it manually with
+ * Measures the time from when an eviction is due on one instance until the entry is
+ * removed on another, beside Hazelcast's near cache and Redis' client-side caching. The
+ * products take turns in short rounds. All instances but the Redis server run in this
+ * process, so they share a clock. Run it manually with
  * {@code STAGES="build caches page" benchmarks/measure}.
  */
 public final class CacheEvictionBenchmark {
 
 	private static final int WARM_UP_ROUNDS = 5;
 
-	private static final int ROUNDS = 5;
+	private static final int ROUNDS = 10;
 
 	private static final int SECONDS_PER_ROUND = 2;
 
@@ -62,7 +63,7 @@ public final class CacheEvictionBenchmark {
 			measure(pairs, 10_000, WARM_UP_ROUNDS);
 			for (int rate : EvictionFigure.RATES) {
 				measure(pairs, rate, ROUNDS).forEach((pair, millis) -> {
-					SampleDistribution sample = SampleDistribution.of(millis);
+					SampleDistribution sample = SampleDistribution.of(millis.stream().flatMapToDouble(Arrays::stream));
 					for (EvictionFigure figure : EvictionFigure.at(rate)) {
 						results.add(pair.product(), figure.metric(), sample.percentile(figure.percentile()));
 					}
@@ -72,19 +73,22 @@ public final class CacheEvictionBenchmark {
 		return results;
 	}
 
-	private Map<CachePair, List<Double>> measure(List<CachePair> pairs, int perSecond, int rounds)
+	/**
+	 * Returns arrays, because boxed times would lengthen the collections of later rounds.
+	 */
+	private Map<CachePair, List<double[]>> measure(List<CachePair> pairs, int perSecond, int rounds)
 			throws InterruptedException {
-		Map<CachePair, List<Double>> millis = new LinkedHashMap<>();
+		Map<CachePair, List<double[]>> millis = new LinkedHashMap<>();
 		for (int round = 0; round < rounds; round++) {
 			for (CachePair pair : pairs) {
-				millis.computeIfAbsent(pair, (any) -> new ArrayList<>()).addAll(runRound(pair, perSecond));
+				millis.computeIfAbsent(pair, (any) -> new ArrayList<>()).add(runRound(pair, perSecond));
 			}
 		}
 		return millis;
 	}
 
 	/** Evicts at a constant rate, without waiting for the effects. */
-	private List<Double> runRound(CachePair pair, int perSecond) throws InterruptedException {
+	private double[] runRound(CachePair pair, int perSecond) throws InterruptedException {
 		int count = perSecond * SECONDS_PER_ROUND;
 		int first = this.firstKey + this.removedAt.length();
 		IntStream.range(first, first + count).forEach(pair::load);
@@ -93,17 +97,12 @@ public final class CacheEvictionBenchmark {
 		this.firstKey = first;
 		this.removedAt = new AtomicLongArray(count);
 		this.remaining = new CountDownLatch(count);
-		long[] evictedAt = new long[count];
-		long start = System.nanoTime();
-		for (int i = 0; i < count; i++) {
-			LockSupport.parkNanos(start + i * 1_000_000_000L / perSecond - System.nanoTime());
-			evictedAt[i] = System.nanoTime();
-			pair.evict(first + i);
-		}
+		long[] dueAt = new ConstantRate(perSecond, System::nanoTime, LockSupport::parkNanos).run(count,
+				(i) -> pair.evict(first + i));
 		Assert.state(this.remaining.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
 				() -> pair.product() + " has lost an eviction");
 		Assert.state(!pair.isCached(first), () -> pair.product() + " has kept an entry");
-		return IntStream.range(0, count).mapToObj((i) -> (this.removedAt.get(i) - evictedAt[i]) / 1e6).toList();
+		return IntStream.range(0, count).mapToDouble((i) -> (this.removedAt.get(i) - dueAt[i]) / 1e6).toArray();
 	}
 
 	private void onRemoved(int key) {

@@ -1,6 +1,7 @@
 package io.membership.benchmark;
 
 import java.util.Collection;
+import java.util.stream.DoubleStream;
 
 /**
  * An immutable sample of measurements, with percentiles. An event that did not occur
@@ -15,7 +16,11 @@ final class SampleDistribution {
 	}
 
 	public static SampleDistribution of(Collection<Double> values) {
-		return new SampleDistribution(values.stream().mapToDouble(Double::doubleValue).sorted().toArray());
+		return of(values.stream().mapToDouble(Double::doubleValue));
+	}
+
+	public static SampleDistribution of(DoubleStream values) {
+		return new SampleDistribution(values.sorted().toArray());
 	}
 
 	public int size() {
