@@ -47,6 +47,11 @@ public final class CurrentTransaction {
 		}
 	}
 
+	/** Spring also runs callbacks for a scope without a transaction, as with SUPPORTS. */
+	public static boolean acceptsCallbacks() {
+		return SPRING_TX_PRESENT && TransactionSynchronizationManager.isSynchronizationActive();
+	}
+
 	public static boolean isWritable() {
 		return exists() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
 	}

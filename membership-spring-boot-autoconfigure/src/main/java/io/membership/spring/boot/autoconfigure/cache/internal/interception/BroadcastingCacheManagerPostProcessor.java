@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheEvictionCoordinator;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheDecorator;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.EvictionBroadcastingCache;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -58,18 +58,18 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 
 	private final ListedCacheNames cacheNames;
 
-	private final SingletonSupplier<CacheEvictionCoordinator> coordinator;
+	private final SingletonSupplier<CacheDecorator> decorator;
 
 	private final CovariantGetCacheInterceptor covariantInterceptor = new CovariantGetCacheInterceptor();
 
 	/**
 	 * Creates a post-processor.
 	 * @param cacheNames the names of the caches whose evictions are broadcast
-	 * @param beans provides the {@link CacheEvictionCoordinator} bean
+	 * @param beans provides the {@link CacheDecorator} bean
 	 */
 	public BroadcastingCacheManagerPostProcessor(ListedCacheNames cacheNames, BeanFactory beans) {
 		this.cacheNames = cacheNames;
-		this.coordinator = SingletonSupplier.of(() -> beans.getBean(CacheEvictionCoordinator.class));
+		this.decorator = SingletonSupplier.of(() -> beans.getBean(CacheDecorator.class));
 		this.advisor = new DefaultPointcutAdvisor(new CacheAccessPointcut(this), (MethodInterceptor) this::intercept);
 	}
 
@@ -114,9 +114,10 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 			return (invocation.getArguments()[0] instanceof String name && result instanceof Cache cache)
 					? decorate(manager, name, cache, null) : result;
 		}
-		CacheEvictionCoordinator caches = this.coordinator.obtain();
+		CacheDecorator caches = this.decorator.obtain();
 		Map<String, Cache> used = new TreeMap<>();
-		caches.knownCaches()
+		caches.known()
+			.byName()
 			.forEach((name, cache) -> cache.handedOut().of(manager).forEach((each) -> used.put(name, each)));
 		List<String> others = manager.getCacheNames()
 			.stream()
@@ -126,7 +127,7 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 		for (String name : others) {
 			Optional.ofNullable(manager.getCache(name)).ifPresent((cache) -> used.put(name, cache));
 		}
-		used.forEach((name, cache) -> EvictionBroadcastingCache.of(manager, cache, caches).clear());
+		used.forEach((name, cache) -> caches.decorate(manager, cache).clear());
 		return result;
 	}
 
@@ -139,7 +140,7 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 		if (cache == null || !(this.cacheNames.matches(requestedName) || this.cacheNames.matches(cache.getName()))) {
 			return cache;
 		}
-		return this.coordinator.obtain().handOut(manager, requestedName, cache, operation);
+		return this.decorator.obtain().handOut(manager, requestedName, cache, operation);
 	}
 
 	/**

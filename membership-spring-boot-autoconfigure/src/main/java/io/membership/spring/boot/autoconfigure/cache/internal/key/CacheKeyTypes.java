@@ -2,9 +2,11 @@ package io.membership.spring.boot.autoconfigure.cache.internal.key;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.support.BoundedMap;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,9 @@ import org.springframework.util.Assert;
  */
 public final class CacheKeyTypes {
 
+	/** The average number of stored keys that one eviction may search. */
+	private static final int KEYS_PER_EVICTION = 32;
+
 	private final Map<String, Class<?>> byName = new ConcurrentHashMap<>(0);
 
 	/** The names that belong to the classes of several class loaders. */
@@ -31,6 +36,8 @@ public final class CacheKeyTypes {
 	private final Runnable rejectRunningLoads;
 
 	private boolean hasSkippedEviction;
+
+	private final AtomicInteger searchesToSkip = new AtomicInteger();
 
 	/**
 	 * Creates an empty set of types.
@@ -50,6 +57,18 @@ public final class CacheKeyTypes {
 		}
 		catch (RuntimeException ex) {
 			// A key whose parts cannot be read cannot be encoded either
+		}
+	}
+
+	/**
+	 * Records the types of the keys that the application may have stored in native
+	 * caches. The more keys a search has found, the later it is repeated for the same
+	 * type.
+	 */
+	public void search(List<Set<?>> stored) {
+		if (this.searchesToSkip.getAndDecrement() <= 0) {
+			stored.forEach((keys) -> keys.forEach(this::onUse));
+			this.searchesToSkip.set(stored.stream().mapToInt(Set::size).sum() / KEYS_PER_EVICTION);
 		}
 	}
 
@@ -113,6 +132,9 @@ public final class CacheKeyTypes {
 		Assert.state(!this.ambiguous.contains(name), "Several classes have the name of the key's type");
 		Class<?> type = this.byName.get(name);
 		if (type == null) {
+			if (!this.superclasses.containsKey(name)) {
+				this.searchesToSkip.set(0);
+			}
 			// Another version of the application may have given the key another class
 			String superclass = this.superclasses.computeIfAbsent(name, CacheKeyTypes::readSuperclass);
 			Assert.state(kind == Object.class || kind.getName().equals(superclass),

@@ -12,12 +12,12 @@ import org.springframework.cache.Cache;
  * @param isNativeCacheObtained whether the application has obtained the native cache
  */
 public record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
-		AtomicBoolean isNativeCacheObtained) {
+		UncachedLoads uncachedLoads, AtomicBoolean isNativeCacheObtained) {
 
 	public static ClusteredCache create(RecentEvictions recent) {
 		CacheLoadTracker loads = new CacheLoadTracker(recent);
 		return new ClusteredCache(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new HandedOutCaches(),
-				new AtomicBoolean());
+				new UncachedLoads(), new AtomicBoolean());
 	}
 
 	/**

@@ -34,7 +34,7 @@ public final class HandedOutCaches {
 	 * The managers that return a new object for each call, and whether the native cache
 	 * identifies what is behind it.
 	 */
-	private final Map<CacheManager, Boolean> wrappingManagers = new ConcurrentHashMap<>(0);
+	private final Map<Object, Boolean> wrappingManagers = new ConcurrentHashMap<>(0);
 
 	private volatile boolean isRenamed;
 
@@ -60,7 +60,10 @@ public final class HandedOutCaches {
 		return false;
 	}
 
-	private @Nullable Object identityOf(CacheManager manager, Cache plain) {
+	/**
+	 * Returns the object that is the same in each call for one cache, if there is any.
+	 */
+	@Nullable Object identityOf(Object manager, Cache plain) {
 		Boolean hasNativeCache = this.wrappingManagers.isEmpty() ? null : this.wrappingManagers.get(manager);
 		return (hasNativeCache == null) ? plain : hasNativeCache ? CacheInspector.nativeCacheOf(plain) : null;
 	}

@@ -3,9 +3,11 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,29 +22,42 @@ final class UncachedLoads {
 
 	private final Map<List<Object>, FutureTask<?>> running = new ConcurrentHashMap<>();
 
+	private final Map<List<Object>, CompletableFuture<?>> futures = new ConcurrentHashMap<>();
+
 	/**
 	 * Loads a value.
-	 * @param cache the cache itself, because those of two tenants can have the same name
 	 * @param evictionVersion the version of the entry's latest eviction
 	 */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> @Nullable T load(Cache cache, Object key, long evictionVersion, Callable<T> loader) {
-		List<Object> id = List.of(cache, key, evictionVersion);
+	<T> @Nullable T load(CacheEntry entry, long evictionVersion, Callable<T> loader) {
+		List<Object> id = List.of(entry, evictionVersion);
 		FutureTask<?> load = this.running.computeIfAbsent(id, (missing) -> new FutureTask<>(loader));
 		try {
 			load.run();
 			return (T) load.get();
 		}
 		catch (ExecutionException ex) {
-			throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
+			throw new Cache.ValueRetrievalException(entry.key(), loader, ex.getCause());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new Cache.ValueRetrievalException(key, loader, ex);
+			throw new Cache.ValueRetrievalException(entry.key(), loader, ex);
 		}
 		finally {
 			this.running.remove(id, load);
 		}
+	}
+
+	/** Each reader gets its own future, so that it cannot cancel those of the others. */
+	@SuppressWarnings("unchecked") // a cache cannot check its value types
+	<T> CompletableFuture<T> retrieve(CacheEntry entry, long evictionVersion, Supplier<CompletableFuture<T>> loader) {
+		List<Object> id = List.of(entry, evictionVersion);
+		CompletableFuture<Boolean> start = new CompletableFuture<>();
+		CompletableFuture<?> load = this.futures.computeIfAbsent(id,
+				(missing) -> start.thenCompose((started) -> loader.get())
+					.whenComplete((value, failure) -> this.futures.remove(id)));
+		start.complete(true);
+		return (CompletableFuture<T>) load.copy();
 	}
 
 }

@@ -86,7 +86,7 @@ class NonBlockingCacheEvictorTests {
 		evict(List.of(blocked("prices", 1), step(target("offers", 1), true, this::note)));
 		assertThat(this.calls).contains("offers/1");
 		assertThat(
-				Stream.of(target("prices", 1), target("prices", 3), target("offers", 1)).map(this.evictor::isOverdue))
+				Stream.of(target("prices", 1), target("prices", 3), target("offers", 1)).map(this.evictor::isDeferred))
 			.containsExactly(true, false, false);
 	}
 
@@ -98,7 +98,7 @@ class NonBlockingCacheEvictorTests {
 				Thread.onSpinWait();
 			}
 		})));
-		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
+		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
 	}
 
 	@Test
@@ -109,7 +109,7 @@ class NonBlockingCacheEvictorTests {
 		Step first = new Step(() -> preparing.complete(Thread.currentThread()), target("prices", 1), true, null,
 				(entries) -> this.loadsEnd.join());
 		evict(List.of(first, step(target("offers", 1), true, (entries) -> {
-			this.calls.add("prices/1 is a miss: " + this.evictor.isOverdue(target("prices", 1)));
+			this.calls.add("prices/1 is a miss: " + this.evictor.isDeferred(target("prices", 1)));
 			evictingOther.complete(Thread.currentThread());
 		})));
 		assertThat(evictingOther).isCompletedWithValue(preparing.join());
@@ -135,18 +135,18 @@ class NonBlockingCacheEvictorTests {
 			}
 		})).toList());
 		assertThat(IntStream.range(0, 10_000).boxed())
-			.allMatch((key) -> this.evictor.isOverdue(target("cache" + key % 4, key))
+			.allMatch((key) -> this.evictor.isDeferred(target("cache" + key % 4, key))
 					|| removedBeforeTheReturn.contains(key));
-		assertThat(this.evictor.hasOverdue()).isTrue();
+		assertThat(this.evictor.hasDeferred()).isTrue();
 	}
 
 	@Test
 	void hangingLoaderDoesNotKeepOtherKeysOfItsCacheMisses() {
 		this.loading.add("prices");
 		evict(List.of(blocked("prices", 1), step(target("prices", 2), true, this::note)));
-		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.isOverdue(target("prices", 2)));
+		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.isDeferred(target("prices", 2)));
 		assertThat(this.calls).contains("prices/2");
-		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
+		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
 	}
 
 	@Test
@@ -181,13 +181,13 @@ class NonBlockingCacheEvictorTests {
 	@Test
 	void overdueClearCoversEachKeyUntilItEnds() {
 		evict(List.of(blocked("prices", null)));
-		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
+		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
 		endLoads();
-		assertThat(this.evictor.isOverdue(target("prices", 1))).isFalse();
+		assertThat(this.evictor.isDeferred(target("prices", 1))).isFalse();
 	}
 
 	@Test
-	void evictionsOfAnOverdueEntryAreRepeatedOnceAfterTheRunningRemoval() throws InterruptedException {
+	void evictionsOfADeferredEntryAreRepeatedOnceAfterTheRunningRemoval() throws InterruptedException {
 		this.loading.add("prices");
 		evict(List.of(blocked("prices", 1)));
 		this.calls.take();
@@ -202,7 +202,7 @@ class NonBlockingCacheEvictorTests {
 		this.evictor.close();
 		List.of(1, 1).forEach((key) -> evict(List.of(step(target("prices", key), true, this::note))));
 		assertThat(this.calls).containsExactly("prices/1", "prices/1");
-		assertThat(this.evictor.hasOverdue()).isFalse();
+		assertThat(this.evictor.hasDeferred()).isFalse();
 	}
 
 	@Test
@@ -211,9 +211,9 @@ class NonBlockingCacheEvictorTests {
 		String longKey = "x".repeat(60_000);
 		int fitting = DeferredRemovals.MAX_BYTES / (2 * longKey.length()) - 1;
 		evict(IntStream.range(0, fitting).mapToObj((key) -> blocked("prices", key + longKey)).toList());
-		assertThat(this.evictor.isOverdue(target("prices", "other"))).isFalse();
+		assertThat(this.evictor.isDeferred(target("prices", "other"))).isFalse();
 		evict(IntStream.range(1, 10).mapToObj((key) -> blocked("prices", -key + longKey)).toList());
-		assertThat(Stream.of("prices", "offers").map((cache) -> this.evictor.isOverdue(target(cache, "other"))))
+		assertThat(Stream.of("prices", "offers").map((cache) -> this.evictor.isDeferred(target(cache, "other"))))
 			.containsExactly(true, false);
 		endLoads();
 		assertThat(this.calls).containsOnlyOnce("prices/null");
@@ -238,7 +238,7 @@ class NonBlockingCacheEvictorTests {
 		Thread.currentThread().interrupt();
 		evict(List.of(blocked("prices", 1)));
 		assertThat(Thread.interrupted()).isTrue();
-		assertThat(this.evictor.isOverdue(target("prices", 1))).isTrue();
+		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
 	}
 
 	@Test
@@ -303,7 +303,7 @@ class NonBlockingCacheEvictorTests {
 
 	private void endLoads() {
 		this.loadsEnd.complete(true);
-		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.hasOverdue());
+		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.hasDeferred());
 	}
 
 	private Step blocked(String cache, @Nullable Object key) {

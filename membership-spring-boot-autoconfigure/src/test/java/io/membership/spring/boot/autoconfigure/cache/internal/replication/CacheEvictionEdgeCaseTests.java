@@ -141,7 +141,7 @@ class CacheEvictionEdgeCaseTests {
 			assertThat(prices.get(2)).isNull();
 		});
 
-		assertThat(publishedKeys()).containsExactly("i1", "i1", "i2", "i2");
+		assertThat(publishedKeys()).containsExactly("i1", "i2");
 	}
 
 	@ParameterizedTest
@@ -233,7 +233,7 @@ class CacheEvictionEdgeCaseTests {
 			});
 		});
 
-		assertThat(publishedKeys()).containsExactly("i4", "i4");
+		assertThat(publishedKeys()).containsExactly("i4");
 	}
 
 	@Test

@@ -25,40 +25,42 @@ import org.springframework.cache.support.NoOpCache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests the rules of {@link CacheEvictionCoordinator} that need no transaction. */
-class CacheEvictionCoordinatorTests {
+/** Tests the rules of a {@link CacheDecorator} and its parts that need no transaction. */
+class CacheDecoratorTests {
 
 	private final ReceivingInstance instance = new ReceivingInstance();
 
-	private final CacheEvictionCoordinator coordinator = this.instance.coordinator;
+	private final CacheDecorator decorator = this.instance.decorator;
 
 	@Test
 	void warmUpLastsWhileTheRunnersRun() {
-		assertThat(this.coordinator.isWarmingUp()).isFalse();
+		assertThat(this.decorator.warmUp().isActive()).isFalse();
 		this.instance.beginWarmUp();
-		this.coordinator.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.REFUSING_TRAFFIC));
-		assertThat(this.coordinator.isWarmingUp()).isTrue();
-		this.coordinator.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
-		assertThat(this.coordinator.isWarmingUp()).isFalse();
+		this.decorator.warmUp()
+			.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.REFUSING_TRAFFIC));
+		assertThat(this.decorator.warmUp().isActive()).isTrue();
+		this.decorator.warmUp()
+			.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
+		assertThat(this.decorator.warmUp().isActive()).isFalse();
 	}
 
 	@Test
 	void closedContextDoesNotWarmUp() {
 		this.instance.context.close();
-		assertThat(this.coordinator.isWarmingUp()).isFalse();
+		assertThat(this.decorator.warmUp().isActive()).isFalse();
 	}
 
 	@Test
 	void evictionIsNotIgnoredIfAWarmUpHasJustObtainedItsCache() {
 		this.instance.beginWarmUp();
 		this.instance.cache("renamed");
-		assertThat(this.coordinator.ignore("renamed")).isFalse();
+		assertThat(this.decorator.known().ignore("renamed")).isFalse();
 	}
 
 	@Test
 	void renamedCacheIsCountedUnderTheRequestedName() {
 		CacheManager renaming = new ConcurrentMapCacheManager();
-		this.coordinator.handOut(renaming, "prices", renaming.getCache("prices:north"), null);
+		this.decorator.handOut(renaming, "prices", renaming.getCache("prices:north"), null);
 		this.instance.applier.apply(Map.of(), List.of(new Eviction(1, "prices:north", 1, "?")),
 				ReceivingInstance.SENDER, Runnable::run);
 		assertThat(Stream.of("membership.cache.evictions", "membership.cache.clears")
@@ -87,17 +89,20 @@ class CacheEvictionCoordinatorTests {
 	@Test
 	void broadcastStaysSuppressedUntilTheOutermostChangeEnds() {
 		List<Boolean> states = new ArrayList<>();
-		this.coordinator.runWithoutBroadcast(() -> {
-			this.coordinator.runWithoutBroadcast(() -> states.add(this.coordinator.isBroadcastSuppressed()));
-			states.add(this.coordinator.isBroadcastSuppressed());
+		this.decorator.local().runWithoutBroadcast(() -> {
+			this.decorator.local()
+				.runWithoutBroadcast(() -> states.add(this.decorator.local().isBroadcastSuppressed()));
+			states.add(this.decorator.local().isBroadcastSuppressed());
 		});
-		states.add(this.coordinator.isBroadcastSuppressed());
+		states.add(this.decorator.local().isBroadcastSuppressed());
 		assertThat(states).containsExactly(true, true, false);
 	}
 
 	private boolean mayBlock(Cache... caches) {
-		return this.coordinator.removalOf(List.of(caches), null, new EvictionTarget("manager", "prices", 1), () -> {
-		}).mayBlock();
+		return this.decorator.local()
+			.removalOf(List.of(caches), null, new EvictionTarget("manager", "prices", 1), () -> {
+			})
+			.mayBlock();
 	}
 
 }
