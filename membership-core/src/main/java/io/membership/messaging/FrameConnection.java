@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.membership.net.ByteStream;
-import io.membership.wire.encryption.ClockJumpDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +37,6 @@ final class FrameConnection {
 	private final Handshake handshake;
 
 	private final Supplier<ConnectionKeys> keys;
-
-	private final ClockJumpDetector clock;
 
 	private final Endpoint endpoint;
 
@@ -68,12 +65,10 @@ final class FrameConnection {
 	/** The cause of a close that an error has interrupted. The next tick repeats it. */
 	private @Nullable Throwable unfinishedClose;
 
-	FrameConnection(MessageThread thread, Handshake handshake, Supplier<ConnectionKeys> keys, ClockJumpDetector clock,
-			Endpoint endpoint) {
+	FrameConnection(MessageThread thread, Handshake handshake, Supplier<ConnectionKeys> keys, Endpoint endpoint) {
 		this.thread = thread;
 		this.handshake = handshake;
 		this.keys = keys;
-		this.clock = clock;
 		this.endpoint = endpoint;
 		this.unwritten = handshake.firstBytes();
 	}
@@ -247,7 +242,6 @@ final class FrameConnection {
 
 	/** Fills a buffer with records, and returns whether the endpoint may have more. */
 	private boolean fill(ByteBuffer records, RecordCipher writer) throws IOException {
-		requireUnusedNonces(writer);
 		rekeyIfNeeded(records, writer);
 		ByteBuffer frames = this.thread.buffers().frames();
 		boolean hasMore = true;
@@ -268,16 +262,6 @@ final class FrameConnection {
 			}
 		}
 		return hasMore;
-	}
-
-	/**
-	 * Ends an encrypted connection after a clock jump. A {@code REKEY} would not help: it
-	 * needs a nonce of the old key, and each restored process derives the same next key.
-	 */
-	private void requireUnusedNonces(RecordCipher writer) throws IOException {
-		if (writer.fingerprint() != null && this.clock.hasJumped()) {
-			throw new IOException("The clock has jumped, so a connection with new keys replaces this one");
-		}
 	}
 
 	/** Switches to this node's primary key, without interrupting the messages. */

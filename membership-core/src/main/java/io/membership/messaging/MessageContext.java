@@ -33,7 +33,7 @@ record MessageContext(MessageThread thread, MessageNetwork network, ReadableMemb
 		clock.fillSalt(ownRandom, this.random.get());
 		return new FrameConnection(this.thread,
 				new Handshake(isClient, ownRandom, this.network.clusterTag(), this.network.acceptedClusterTags()),
-				this.keys, clock, endpoint);
+				this.keys, endpoint);
 	}
 
 }

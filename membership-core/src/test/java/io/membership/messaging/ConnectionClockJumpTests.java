@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that a process that is restored from a snapshot repeats no key and nonce. */
+/** Tests connections after a clock jump, which a pause or a restored snapshot causes. */
 class ConnectionClockJumpTests {
 
 	private static final Encryption ENCRYPTED = Encryption.of(MembershipCipher.AES_256_GCM,
@@ -33,22 +33,14 @@ class ConnectionClockJumpTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void encryptedConnectionWritesNothingAfterAClockJump(boolean isClient) {
+	void encryptedConnectionOutlastsAClockJump(boolean isClient) {
 		ScriptedConnection side = connected(isClient, ENCRYPTED);
 		side.send(new Frame.Loss());
 		assertThat(side.takeWritten()).isNotEmpty();
 		this.wallMicros += 200_000;
 		side.send(new Frame.Loss());
-		assertThat(side.takeWritten()).isEmpty();
-		assertThat(side.closedBy).hasMessageContaining("clock has jumped");
-	}
-
-	@Test
-	void unencryptedConnectionOutlastsAClockJump() {
-		ScriptedConnection client = connected(true, Encryption.NONE);
-		this.wallMicros += 200_000;
-		client.send(new Frame.Loss());
-		assertThat(client.takeWritten()).isNotEmpty();
+		assertThat(side.takeWritten()).isNotEmpty();
+		assertThat(side.closedBy).isNull();
 	}
 
 	@Test

@@ -20,7 +20,6 @@ import io.membership.MembershipCipher;
 import io.membership.packet.Message;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.PacketDecodeResult;
-import io.membership.wire.encryption.ClockJumpDetector;
 import io.membership.wire.encryption.PacketCipherContext;
 import io.membership.wire.encryption.SenderReplayCache;
 import org.junit.jupiter.api.AfterEach;
@@ -105,9 +104,9 @@ class CryptographyVectorTests {
 
 	private ScriptedConnection open(boolean isClient, String random) {
 		long tag = Long.parseLong(VECTORS.get("cluster-tag"), 16);
-		return new ScriptedConnection((endpoint) -> new FrameConnection(this.thread,
-				new Handshake(isClient, bytes(random), tag, Set.of(tag)),
-				() -> new ConnectionKeys(this.encryption, false), new ClockJumpDetector(() -> 0, () -> 0), endpoint));
+		return new ScriptedConnection(
+				(endpoint) -> new FrameConnection(this.thread, new Handshake(isClient, bytes(random), tag, Set.of(tag)),
+						() -> new ConnectionKeys(this.encryption, false), endpoint));
 	}
 
 	private static void transfer(ScriptedConnection from, ScriptedConnection to, String... vectors) {

@@ -2,6 +2,7 @@ package io.membership.test;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.membership.Membership;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that messages continue on a new connection after the clock has jumped. */
+/** Tests that messages and requests continue after the clock has jumped. */
 class MessageClockJumpTests {
 
 	@ParameterizedTest
@@ -28,6 +29,25 @@ class MessageClockJumpTests {
 			assertThat(received).containsExactly("before", "after");
 			assertThat(sender.messages().statistics().failures()).isEmpty();
 			assertThat(receiver.messages().statistics().rejectedConnections()).isZero();
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void openRequestOutlastsAJump(boolean isOnRequester) {
+		try (MessageCluster cluster = new MessageCluster(1)) {
+			Membership requester = cluster.start();
+			Membership responder = cluster.start();
+			CompletableFuture<byte[]> work = new CompletableFuture<>();
+			responder.messages().respondAsync("t", (request) -> work);
+			cluster.run(1);
+			CompletableFuture<byte[]> reply = requester.messages()
+				.request(MessageCluster.uri(responder), "t", new byte[0], Duration.ofMinutes(1));
+			cluster.run(1);
+			cluster.host(isOnRequester ? requester : responder).setClock(Duration.ofMillis(400));
+			cluster.run(2);
+			work.complete(new byte[1]);
+			assertThat(reply.join()).hasSize(1);
 		}
 	}
 

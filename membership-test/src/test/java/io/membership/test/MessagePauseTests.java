@@ -57,6 +57,18 @@ class MessagePauseTests {
 		assertThat(this.sender.messages().statistics().failures()).isEmpty();
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "false, 1", "false, 10", "true, 1", "true, 10" })
+	void suspendedVirtualMachineLosesNothing(boolean isSender, int seconds) {
+		Membership suspended = isSender ? this.sender : this.receiver;
+		publishFor(2);
+		this.cluster.host(suspended).suspend();
+		publishFor(seconds);
+		resume(suspended);
+		assertThat(this.received).isEqualTo(this.sent);
+		assertThat(this.sender.messages().statistics().failures()).isEmpty();
+	}
+
 	@Test
 	void pauseOfTheSenderLosesNothing() {
 		publishFor(2);
