@@ -145,9 +145,10 @@ public interface Messages {
 	/**
 	 * Works like {@link #respond}, but the responder may reply later. The next request of
 	 * the topic is delivered as soon as the responder has returned, so the responder must
-	 * limit its unfinished work itself. If 16 MiB of replies already wait for the
-	 * requester, the thread that completes a reply blocks until there is room. The reply
-	 * is dropped if the request times out, or the requester reads nothing for 2 s.
+	 * limit its unfinished work itself. Completing a reply never blocks. If 16 MiB of
+	 * replies already wait for the requester, further ones use up to a quarter of the
+	 * heap, and at most 256 MiB. They are dropped beyond that, if their request times
+	 * out, or if the requester reads nothing for 2 s.
 	 * @param topic the topic
 	 * @param responder returns the future content of the reply
 	 * @return a handle that removes the responder

@@ -72,7 +72,7 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 	void tick() {
 		this.credits.markAllDue();
 		this.connection.tick();
-		if (this.replies != null && !this.replies.tick()) {
+		if (this.replies != null && !this.replies.tick(now())) {
 			this.connection
 				.close(new SocketTimeoutException("The peer has read nothing for " + ReplyQueue.BROKEN_SECONDS + " s"));
 		}
@@ -178,7 +178,7 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 		long deadline = now() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
 		long id = request.id();
 		BiConsumer<ReplyStatus, byte[]> reply = (status, content) -> {
-			queue.add(topic, id, status, content, deadline - now());
+			queue.add(topic, id, status, content, deadline);
 			this.connection.wake();
 		};
 		TopicInbox inbox = this.topics.withResponder(topic);

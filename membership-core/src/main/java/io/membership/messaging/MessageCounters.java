@@ -95,7 +95,7 @@ final class MessageCounters {
 	void replyLost(MemberUri requester, String topic, MessageFailure reason) {
 		failed(reason, 1);
 		if (reason == MessageFailure.QUEUE_FULL) {
-			warn("Dropped a reply because its queue stayed full: requester={} topic={}. A requester is paused, or the"
+			warn("Dropped a reply because too many replies wait: requester={} topic={}. A requester is paused, or the"
 					+ " network is too slow. Keep fewer requests open, or send smaller replies.", requester, topic);
 		}
 		else {

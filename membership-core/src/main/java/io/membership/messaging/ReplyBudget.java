@@ -5,15 +5,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
- * The memory of all {@link ReplyQueue reply queues} of a node, and the callers that wait
+ * The memory of all {@link ReplyQueue reply queues} of a node, and the requests that wait
  * for it. Replies do not share the memory of outgoing requests, because those wait for
  * another member's responder: two members that call each other would deadlock.
  * <p>
@@ -21,18 +16,37 @@ import java.util.function.Supplier;
  */
 final class ReplyBudget {
 
-	private final ByteBudget bytes = new ByteBudget(TopicOutbox.MAX_QUEUE_BYTES);
+	private static final long MAX_OVERFLOW_BYTES = 256 << 20;
 
-	private final Supplier<CompletableFuture<Boolean>> futures;
+	private final ByteBudget bytes = new ByteBudget(TopicOutbox.MAX_QUEUE_BYTES);
 
 	private final Map<BooleanSupplier, Runnable> waiters = new LinkedHashMap<>();
 
+	private final long maxOverflowBytes;
+
+	private long overflowBytes;
+
+	ReplyBudget(long heapBytes) {
+		this.maxOverflowBytes = Math.min(MAX_OVERFLOW_BYTES, heapBytes / 4);
+	}
+
 	/**
-	 * Creates a budget.
-	 * @param futures creates the futures on which threads wait
+	 * Reserves memory for a reply that does not fit its queue. A slow requester can take
+	 * seven eighths of what the others leave.
+	 * @param ownBytes what the requester has reserved this way
 	 */
-	ReplyBudget(Supplier<CompletableFuture<Boolean>> futures) {
-		this.futures = futures;
+	synchronized boolean tryReserveOverflow(long ownBytes, int cost) {
+		boolean fits = ownBytes + cost <= 7 * (this.maxOverflowBytes - this.overflowBytes - cost);
+		this.overflowBytes += fits ? cost : 0;
+		return fits;
+	}
+
+	synchronized void releaseOverflow(int cost) {
+		this.overflowBytes -= cost;
+	}
+
+	synchronized long used() {
+		return this.bytes.used() + this.overflowBytes;
 	}
 
 	ByteBudget bytes() {
@@ -47,30 +61,6 @@ final class ReplyBudget {
 		}
 		this.waiters.put(condition, callback);
 		return false;
-	}
-
-	/**
-	 * Blocks until a condition has held once, the time is up, or the thread is
-	 * interrupted. The condition is not tested afterwards.
-	 */
-	void await(BooleanSupplier condition, long timeoutNanos) {
-		CompletableFuture<Boolean> done = this.futures.get();
-		try {
-			if (!testOrNotify(condition, () -> done.complete(true))) {
-				done.get(Math.max(0, timeoutNanos), TimeUnit.NANOSECONDS);
-			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			// The caller sees that its condition has not held
-		}
-		finally {
-			synchronized (this) {
-				this.waiters.remove(condition);
-			}
-		}
 	}
 
 	/** Tests the conditions, oldest first. Must be called without the lock. */

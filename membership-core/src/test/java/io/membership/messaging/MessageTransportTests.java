@@ -13,7 +13,6 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -129,10 +128,11 @@ class MessageTransportTests {
 		MessageCounters counters = new MessageCounters(() -> 0);
 		MessageThread thread = new MessageThread(() -> proxy(ProtocolThread.class, this::call), counters);
 		ConnectionKeys keys = new ConnectionKeys(Encryption.NONE, true);
-		return new MessageTransport(new MessageContext(thread, proxy(MessageNetwork.class, this::call), members,
-				new ReceiverDirectory(members), () -> keys, new ByteBudget(1 << 20), new ByteBudget(1 << 20),
-				new ReplyBudget(CompletableFuture::new), counters, () -> this.now, () -> this.now / 1000,
-				() -> new Random(1)), new TopicRegistry((topic) -> {
+		return new MessageTransport(
+				new MessageContext(thread, proxy(MessageNetwork.class, this::call), members,
+						new ReceiverDirectory(members), () -> keys, new ByteBudget(1 << 20), new ByteBudget(1 << 20),
+						new ReplyBudget(0), counters, () -> this.now, () -> this.now / 1000, () -> new Random(1)),
+				new TopicRegistry((topic) -> {
 					throw new UnsupportedOperationException();
 				}));
 	}

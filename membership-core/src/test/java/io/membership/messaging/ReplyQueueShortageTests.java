@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -65,12 +64,12 @@ class ReplyQueueShortageTests {
 		/** Returns the numbers of free objects with which memory stays reserved. */
 		private static List<Integer> leaksOf(Consumer<ReplyQueue> operation) {
 			// The first call needs memory
-			operation.accept(queueWithTwoReplies(new ReplyBudget(CompletableFuture::new)));
+			operation.accept(queueWithTwoReplies(new ReplyBudget(0)));
 			return IntStream.range(0, MAX_FREE_OBJECTS).filter((free) -> leaks(operation, free)).boxed().toList();
 		}
 
 		private static boolean leaks(Consumer<ReplyQueue> operation, int freeObjects) {
-			ReplyBudget budget = new ReplyBudget(CompletableFuture::new);
+			ReplyBudget budget = new ReplyBudget(0);
 			ReplyQueue queue = queueWithTwoReplies(budget);
 			Object[] spare = Stream.generate(Object::new).limit(MAX_FREE_OBJECTS).toArray();
 			ballast = spare;

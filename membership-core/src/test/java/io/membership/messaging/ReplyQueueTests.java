@@ -3,9 +3,8 @@ package io.membership.messaging;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 import io.membership.MemberUri;
 import io.membership.MessageFailure;
@@ -22,22 +21,8 @@ class ReplyQueueTests {
 
 	private final MessageCounters counters = new MessageCounters(() -> 0);
 
-	/** What happens while a thread waits for room, before its time is up. */
-	private Runnable duringWait = () -> {
-	};
-
-	private final ReplyBudget budget = new ReplyBudget(() -> new CompletableFuture<>() {
-
-		@Override
-		public Boolean get(long timeout, TimeUnit unit) throws TimeoutException {
-			ReplyQueueTests.this.duringWait.run();
-			if (!isDone()) {
-				throw new TimeoutException();
-			}
-			return true;
-		}
-
-	});
+	/** Allows an overflow of 32 MiB. */
+	private final ReplyBudget budget = new ReplyBudget(128 << 20);
 
 	private final ReplyQueue queue = queueFor("a:1");
 
@@ -63,21 +48,37 @@ class ReplyQueueTests {
 			add(this.queue, "t", new byte[LARGE.length - ByteBudget.MESSAGE_OVERHEAD]);
 		}
 		add(this.queue, "t", new byte[1]);
+		this.queue.tick(1);
 		assertThat(sendAll(this.queue)).hasSize(5).endsWith(ReplyStatus.QUEUE_FULL);
 	}
 
 	@Test
-	void replyWaitsForTheMemoryOfOtherRequesters() {
-		for (int i = 0; i < 15; i++) {
+	void requesterThatExceedsTheLimitIsToldAndLeavesRoomForOthers() {
+		for (int i = 0; i < 22; i++) {
 			add(this.queue, "t" + i, LARGE);
 		}
+		assertThat(this.counters.snapshot(0, 0).failures()).containsOnly(Map.entry(MessageFailure.QUEUE_FULL, 1L));
 		ReplyQueue other = queueFor("b:1");
-		this.duringWait = () -> {
-			assertThat(this.budget.bytes().used()).isLessThanOrEqualTo(ByteBudget.TOTAL_BYTES);
-			this.queue.close(null);
-		};
 		add(other, "t", LARGE);
+		assertThat(this.budget.used()).isLessThanOrEqualTo(ByteBudget.TOTAL_BYTES + (32 << 20));
 		assertThat(sendAll(other)).containsExactly(ReplyStatus.OK);
+		assertThat(sendAll(this.queue)).hasSize(22).containsOnlyOnce(ReplyStatus.QUEUE_FULL);
+		assertThat(this.budget.used()).isZero();
+	}
+
+	@Test
+	void replyOfAnotherTopicPassesTheOverflow() {
+		IntStream.range(0, 6).forEach((i) -> add(this.queue, "t", LARGE));
+		this.queue.add("other", 0, ReplyStatus.FAILED, new byte[1], 1);
+		assertThat(sendAll(this.queue).indexOf(ReplyStatus.FAILED)).isEqualTo(3);
+	}
+
+	@Test
+	void closeReleasesAndCountsTheOverflow() {
+		IntStream.range(0, 5).forEach((i) -> add(this.queue, "t", LARGE));
+		this.queue.close(MessageFailure.UNREACHABLE);
+		assertThat(this.counters.snapshot(0, 0).failures()).containsOnly(Map.entry(MessageFailure.UNREACHABLE, 5L));
+		assertThat(this.budget.used()).isZero();
 	}
 
 	@Test
@@ -93,10 +94,10 @@ class ReplyQueueTests {
 		for (int round = 0; round < 2; round++) {
 			assertThat(this.queue.nextFrame(1)).isNotNull();
 			for (int i = 0; i < ReplyQueue.BROKEN_SECONDS; i++) {
-				assertThat(this.queue.tick()).isTrue();
+				assertThat(this.queue.tick(0)).isTrue();
 			}
 		}
-		assertThat(this.queue.tick()).isFalse();
+		assertThat(this.queue.tick(0)).isFalse();
 	}
 
 	private ReplyQueue queueFor(String requester) {

@@ -69,6 +69,15 @@ class MessageReplyTests {
 	}
 
 	@Test
+	void thousandOpenRequestsToASynchronousResponderAllSucceed() {
+		byte[] report = new byte[100_000];
+		this.server.messages().respond("report", (request) -> report);
+		this.cluster.run(1);
+		assertThat(request(this.client, this.server, "report", 1000))
+			.allMatch((reply) -> reply.join().length == report.length);
+	}
+
+	@Test
 	void pausedRequesterDoesNotDelayOthers() {
 		Membership other = start();
 		requestPagesAndFreeze();
@@ -93,14 +102,14 @@ class MessageReplyTests {
 	}
 
 	@Test
-	void asynchronousRepliesToAPausedRequesterBlockOnlyBrieflyAndAreReported() {
+	void asynchronousRepliesToAPausedRequesterBlockNoThreadAndAreReported() {
 		request(this.client, this.server, "later", MANY);
 		this.cluster.run(1);
 		this.cluster.host(this.client).freeze();
 		Duration start = this.cluster.network().elapsed();
 		this.openReplies.forEach((reply) -> reply.complete(PAGE));
-		assertThat(this.cluster.network().elapsed().minus(start)).isBetween(Duration.ofSeconds(2),
-				Duration.ofSeconds(4));
+		assertThat(this.cluster.network().elapsed()).isEqualTo(start);
+		this.cluster.run(4);
 		assertThat(failures(this.server)).isEqualTo(Map.of(MessageFailure.QUEUE_FULL, MANY - 16L));
 		assertThat(this.log.warnings()).singleElement().asString().contains("Dropped a reply", "topic=later");
 	}

@@ -28,9 +28,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code Mono}, return {@code mono.toFuture()}. If the method throws, the request fails
  * with {@code RESPONDER_FAILED}, and the requester receives the exception's class name
  * and message. Calls for one topic do not overlap, but the next call does not wait for a
- * returned stage. The thread that completes the stage blocks while 16 MiB of replies wait
- * for the requester. Advice such as {@code @Transactional} applies. The calling thread
- * has no security context.
+ * returned stage. Completing the stage never blocks. Advice such as
+ * {@code @Transactional} applies. The calling thread has no security context.
  * <p>
  * The method is called from the refresh of the application context until the shutdown
  * destroys beans, or until its child context begins to close. This includes the time in
