@@ -3,19 +3,23 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.membership.spring.boot.autoconfigure.internal.ServletWriteLoop;
 import io.membership.support.LogThrottle;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
+import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.http.HttpHeaders;
+
 /**
  * Writes server-sent events with the non-blocking I/O of the Servlet API. It falls back
- * to blocking writes if the response does not support that, as in MockMvc. Not
- * thread-safe.
+ * to blocking writes if the response does not support that, as in MockMvc or behind many
+ * filters. Not thread-safe.
  */
 final class ServletEventWriter {
 
@@ -32,39 +36,72 @@ final class ServletEventWriter {
 
 	private final ServletOutputStream output;
 
-	private final boolean isBlocking;
+	private final HttpServletResponse response;
+
+	private final OutputWrappers wrappers;
+
+	private final boolean isWrapped;
 
 	private final ServletWriteLoop loop;
 
-	private ServletEventWriter(ServletOutputStream output, boolean isBlocking) {
-		this.output = output;
-		this.isBlocking = isBlocking;
-		this.loop = new ServletWriteLoop(output, this::isReady);
+	private boolean hasListener;
+
+	/** A wrapper may ignore the listener, so only a call by the server proves this. */
+	private volatile boolean isNonBlocking;
+
+	private boolean needsResponseFlush;
+
+	ServletEventWriter(HttpServletResponse response) throws IOException {
+		this.response = response;
+		this.output = response.getOutputStream();
+		this.wrappers = new OutputWrappers(response, this.output);
+		this.isWrapped = !this.wrappers.isEmpty();
+		this.loop = new ServletWriteLoop(this.output, this::isReady);
 	}
 
-	/** Switches the output of an asynchronous request to non-blocking mode. */
-	static ServletEventWriter attach(ServletOutputStream output, Runnable onWritable, Consumer<Throwable> onFailure) {
+	/**
+	 * Switches the output of an asynchronous request to non-blocking mode, if possible.
+	 */
+	void attach(Runnable onWritable, Consumer<Throwable> onFailure) {
 		try {
-			output.setWriteListener(new WriteListener() {
-
-				@Override
-				public void onWritePossible() {
-					onWritable.run();
+			if (!this.isWrapped || wrappersMaySupportListener()) {
+				this.output.setWriteListener(new Listener(onWritable, onFailure));
+				this.hasListener = true;
+				if (!this.isWrapped) {
+					this.isNonBlocking = true;
 				}
-
-				@Override
-				public void onError(Throwable error) {
-					onFailure.accept(error);
-				}
-
-			});
-			return new ServletEventWriter(output, false);
+				return;
+			}
 		}
-		catch (UnsupportedOperationException ex) {
-			blockingWarning.warn("Server-sent events use blocking writes, because {} does not support a WriteListener. "
-					+ "Clients that stop reading can then delay other streams. Outside of tests, exclude the "
-					+ "streams from the filter that wraps the response", output.getClass().getName());
-			return new ServletEventWriter(output, true);
+		catch (RuntimeException | AbstractMethodError ex) {
+			if (!this.isWrapped && !(ex instanceof UnsupportedOperationException)) {
+				throw ex;
+			}
+			logger.debug("The response refused a WriteListener", ex);
+		}
+		warnIfBlocking();
+	}
+
+	/**
+	 * Compression splits writes too, and a server's output is ready until it has a
+	 * listener.
+	 */
+	private boolean wrappersMaySupportListener() {
+		return !this.wrappers.splitsWrites() && !this.response.containsHeader(HttpHeaders.CONTENT_ENCODING)
+				&& this.output.isReady();
+	}
+
+	/** Any thread may call this method. */
+	boolean canBlock() {
+		return !this.isNonBlocking;
+	}
+
+	void warnIfBlocking() {
+		if (canBlock() && isReady()) {
+			blockingWarning
+				.warn("Server-sent events use blocking writes, because {} does not support non-blocking output "
+						+ "with a WriteListener. Each slow client then occupies a thread. Outside of tests, exclude the "
+						+ "streams from the filter that wraps the response", this.wrappers.names());
 		}
 	}
 
@@ -73,15 +110,27 @@ final class ServletEventWriter {
 	 * again.
 	 */
 	boolean isReady() {
-		return this.isBlocking || this.output.isReady();
+		// A wrapper may pass the listener on, and still claim to be always ready
+		return !this.hasListener
+				|| (this.output.isReady() && (!this.isWrapped || this.wrappers.serverOutput().isReady()));
 	}
 
 	/**
 	 * Writes until the stream is empty, the client accepts no more, or the turn is over.
 	 * @return whether the turn ended although more could be written
 	 */
-	boolean write(TopicStream<?> stream) throws IOException {
-		return this.loop.write(() -> encode(stream.poll()), MAX_WRITES_PER_TURN);
+	boolean write(Supplier<@Nullable StreamItem<?>> items) throws IOException {
+		boolean hasMore = this.loop.write(() -> {
+			StreamItem<?> item = items.get();
+			this.needsResponseFlush |= this.isWrapped && item != null;
+			return encode(item);
+		}, MAX_WRITES_PER_TURN);
+		if (this.needsResponseFlush && isReady()) {
+			// Spring's emitter does this too, so a wrapper need not implement flush()
+			this.needsResponseFlush = !this.loop.isFlushed();
+			this.response.flushBuffer();
+		}
+		return hasMore;
 	}
 
 	private static byte @Nullable [] encode(@Nullable StreamItem<?> item) {
@@ -111,6 +160,33 @@ final class ServletEventWriter {
 		catch (IOException | IllegalStateException ex) {
 			logger.debug("Could not end a server-sent event stream whose client has stopped reading", ex);
 		}
+	}
+
+	private final class Listener implements WriteListener {
+
+		private final Runnable onWritable;
+
+		private final Consumer<Throwable> onFailure;
+
+		Listener(Runnable onWritable, Consumer<Throwable> onFailure) {
+			this.onWritable = onWritable;
+			this.onFailure = onFailure;
+		}
+
+		@Override
+		public void onWritePossible() {
+			if (ServletEventWriter.this.isWrapped && canBlock()) {
+				Class<?> caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass();
+				ServletEventWriter.this.isNonBlocking = !ServletEventWriter.this.wrappers.contains(caller);
+			}
+			this.onWritable.run();
+		}
+
+		@Override
+		public void onError(Throwable error) {
+			this.onFailure.accept(error);
+		}
+
 	}
 
 }

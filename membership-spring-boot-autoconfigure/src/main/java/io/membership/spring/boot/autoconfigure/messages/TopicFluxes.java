@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -9,6 +10,9 @@ import reactor.core.publisher.FluxSink;
 
 /** Emits the items of a {@link TopicStream} as a subscriber requests them. */
 final class TopicFluxes<T> implements ReactorTopic<T> {
+
+	/** A key in the context of a subscriber whose {@code onNext} can block. */
+	static final String CAN_BLOCK = TopicFluxes.class.getName() + ".canBlock";
 
 	private final Supplier<TopicStream<T>> streams;
 
@@ -38,7 +42,13 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 		return Flux.create((sink) -> {
 			TopicStream<T> stream = this.streams.get();
 			AtomicInteger signals = new AtomicInteger();
-			Runnable drain = () -> drain(stream, sink, signals);
+			Executor executor = sink.contextView().hasKey(CAN_BLOCK) ? stream::executeBlocking : Runnable::run;
+			Runnable turn = () -> drain(stream, sink, signals);
+			Runnable drain = () -> {
+				if (signals.getAndIncrement() == 0) {
+					executor.execute(turn);
+				}
+			};
 			stream.open(drain);
 			sink.onDispose(stream::close);
 			if (hasHeartbeat) {
@@ -52,9 +62,6 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 
 	/** Only one thread emits at a time. It repeats its loop for the signals of others. */
 	private void drain(TopicStream<T> stream, FluxSink<StreamItem<T>> sink, AtomicInteger signals) {
-		if (signals.getAndIncrement() > 0) {
-			return;
-		}
 		for (int missed = 1; missed > 0; missed = signals.addAndGet(-missed)) {
 			while (sink.requestedFromDownstream() > 0) {
 				StreamItem<T> item = stream.poll();

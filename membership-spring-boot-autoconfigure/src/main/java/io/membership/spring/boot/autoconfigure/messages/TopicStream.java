@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * steps: a <em>completed</em> stream receives nothing more, and its subscriber
  * <em>closes</em> it after taking the remaining items. Thread-safe.
  */
-final class TopicStream<T> {
+final class TopicStream<T> implements BlockingWriters.Client {
 
 	private final TopicSettings<T> settings;
 
@@ -65,6 +65,11 @@ final class TopicStream<T> {
 		onClose(this.streams.executor().schedule(delay, task)::cancel);
 	}
 
+	/** Runs a turn of a subscriber whose writes can block. */
+	void executeBlocking(Runnable turn) {
+		this.streams.blockingWriters().execute(this, turn);
+	}
+
 	void addHeartbeat() {
 		add(new StreamItem.Heartbeat<>());
 	}
@@ -89,7 +94,8 @@ final class TopicStream<T> {
 		return this.buffer.poll();
 	}
 
-	boolean isClosed() {
+	@Override
+	public boolean isClosed() {
 		return this.isClosed;
 	}
 
@@ -124,6 +130,12 @@ final class TopicStream<T> {
 	void abandon() {
 		countDropped(this.buffer.clear());
 		close();
+	}
+
+	@Override
+	public void evict() {
+		this.streams.countEvicted(this.settings.name());
+		abandon();
 	}
 
 	/** Unsubscribes, and discards the buffer. */

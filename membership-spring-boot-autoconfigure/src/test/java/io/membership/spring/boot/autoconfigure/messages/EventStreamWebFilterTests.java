@@ -5,6 +5,8 @@ import java.nio.channels.ClosedChannelException;
 
 import org.apache.coyote.CloseNowException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.http.MediaType;
@@ -22,6 +24,14 @@ class EventStreamWebFilterTests {
 	@Test
 	void eventStreamThatTomcatClosedEndsNormally() {
 		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, new CloseNowException("closed")));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "org.apache.coyote.http2.Stream", "org.apache.tomcat.util.net.SocketWrapperBase" })
+	void eventStreamWhoseConnectionFailedInTomcatEndsNormally(String origin) {
+		IOException error = new IOException();
+		error.setStackTrace(new StackTraceElement[] { new StackTraceElement(origin, "write", null, 1) });
+		assertThatNoException().isThrownBy(() -> filter(MediaType.TEXT_EVENT_STREAM, error));
 	}
 
 	@Test
