@@ -74,6 +74,18 @@ class ReplyQueueTests {
 	}
 
 	@Test
+	void busyTopicDoesNotHoldBackTheOverflowOfOthers() {
+		for (String topic : List.of("first", "second")) {
+			IntStream.range(0, topic.equals("first") ? 7 : 4).forEach((i) -> add(this.queue, topic, LARGE));
+		}
+		for (int i = 0; i < 100; i++) {
+			add(this.queue, "busy", new byte[1]);
+			assertThat(this.queue.nextFrame(LARGE.length)).isNotNull();
+		}
+		assertThat(this.budget.used()).isLessThan(LARGE.length);
+	}
+
+	@Test
 	void closeReleasesAndCountsTheOverflow() {
 		IntStream.range(0, 5).forEach((i) -> add(this.queue, "t", LARGE));
 		this.queue.close(MessageFailure.UNREACHABLE);
