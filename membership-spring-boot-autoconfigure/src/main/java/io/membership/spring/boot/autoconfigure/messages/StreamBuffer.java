@@ -14,6 +14,8 @@ final class StreamBuffer<T> {
 	/** Approximates the objects around an item, so that tiny items are bounded too. */
 	private static final int ITEM_OVERHEAD = 128;
 
+	private static final long RESERVE_BYTES = 16 << 20;
+
 	private final long maxBytes;
 
 	private final Deque<StreamItem<T>> items = new ArrayDeque<>();
@@ -21,6 +23,14 @@ final class StreamBuffer<T> {
 	private long bytes;
 
 	private boolean startsWithGap;
+
+	private long reserve;
+
+	/** Whether messages were dropped since the subscriber last took all items. */
+	private boolean isBehind;
+
+	/** Whether the subscriber has taken all items since the reserve was last granted. */
+	private boolean hasCaughtUp;
 
 	StreamBuffer(long maxBytes) {
 		this.maxBytes = maxBytes;
@@ -32,15 +42,47 @@ final class StreamBuffer<T> {
 				|| (item instanceof StreamItem.Gap && this.items.peekLast() instanceof StreamItem.Gap)) {
 			return 0;
 		}
-		int dropped = 0;
+		this.items.add(item);
+		this.bytes += cost(item);
 		// Only messages displace others, so that the newest message is always kept
-		while (item instanceof DecodedMessage && !this.items.isEmpty() && this.bytes + cost(item) > this.maxBytes) {
+		return (item instanceof DecodedMessage) ? trim() : 0;
+	}
+
+	/**
+	 * Enlarges the buffer if an item does not fit, unless the subscriber is already
+	 * losing messages. Returns whether the caller must close the reserve later.
+	 */
+	synchronized boolean openReserveFor(StreamItem<T> item) {
+		if (this.reserve > 0 || this.isBehind || this.bytes + cost(item) <= this.maxBytes) {
+			return false;
+		}
+		this.reserve = RESERVE_BYTES;
+		this.hasCaughtUp = false;
+		return true;
+	}
+
+	/** Returns the number of messages that no longer fit. */
+	synchronized int closeReserve() {
+		this.reserve = 0;
+		return trim();
+	}
+
+	/** Returns whether the reserve holds a later burst than it was granted for. */
+	synchronized boolean renewReserve() {
+		boolean isRenewed = this.hasCaughtUp && this.bytes > this.maxBytes;
+		this.hasCaughtUp = false;
+		return isRenewed;
+	}
+
+	private int trim() {
+		int dropped = 0;
+		int kept = (this.items.peekLast() instanceof DecodedMessage) ? 1 : 2;
+		while (this.items.size() > kept && this.bytes - this.reserve > this.maxBytes) {
 			StreamItem<T> oldest = removeFirst();
 			this.startsWithGap |= !(oldest instanceof StreamItem.Heartbeat);
 			dropped += (oldest instanceof DecodedMessage) ? 1 : 0;
 		}
-		this.items.add(item);
-		this.bytes += cost(item);
+		this.isBehind |= dropped > 0;
 		return dropped;
 	}
 
@@ -68,6 +110,10 @@ final class StreamBuffer<T> {
 	private StreamItem<T> removeFirst() {
 		StreamItem<T> item = this.items.removeFirst();
 		this.bytes -= cost(item);
+		if (this.items.isEmpty()) {
+			this.isBehind = false;
+			this.hasCaughtUp = true;
+		}
 		return item;
 	}
 

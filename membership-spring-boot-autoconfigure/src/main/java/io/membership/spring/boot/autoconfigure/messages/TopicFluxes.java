@@ -42,7 +42,11 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 		return Flux.create((sink) -> {
 			TopicStream<T> stream = this.streams.get();
 			AtomicInteger signals = new AtomicInteger();
-			Executor executor = sink.contextView().hasKey(CAN_BLOCK) ? stream::executeBlocking : Runnable::run;
+			boolean canBlock = sink.contextView().hasKey(CAN_BLOCK);
+			if (canBlock) {
+				stream.acceptBursts(() -> sink.requestedFromDownstream() > 0);
+			}
+			Executor executor = canBlock ? stream::executeBlocking : Runnable::run;
 			Runnable turn = () -> drain(stream, sink, signals);
 			Runnable drain = () -> {
 				if (signals.getAndIncrement() == 0) {

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.membership.TopicRegistration;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <em>closes</em> it after taking the remaining items. Thread-safe.
  */
 final class TopicStream<T> implements BlockingWriters.Client {
+
+	private static final Duration BURST_TIMEOUT = Duration.ofSeconds(5);
 
 	private final TopicSettings<T> settings;
 
@@ -27,6 +30,8 @@ final class TopicStream<T> implements BlockingWriters.Client {
 
 	private volatile Runnable onChange = () -> {
 	};
+
+	private volatile BooleanSupplier acceptsBurst = () -> false;
 
 	private volatile @Nullable TopicRegistration registration;
 
@@ -70,6 +75,25 @@ final class TopicStream<T> implements BlockingWriters.Client {
 		this.streams.blockingWriters().execute(this, turn);
 	}
 
+	/**
+	 * Lets a burst exceed the buffer briefly if the subscriber is waiting for items. The
+	 * topic can add them faster than another thread writes them to a healthy client.
+	 */
+	void acceptBursts(BooleanSupplier hasDemand) {
+		this.acceptsBurst = hasDemand;
+	}
+
+	private void scheduleEndOfBurst() {
+		this.streams.executor().schedule(BURST_TIMEOUT, () -> {
+			if (this.buffer.renewReserve()) {
+				scheduleEndOfBurst();
+			}
+			else {
+				countDropped(this.buffer.closeReserve());
+			}
+		});
+	}
+
 	void addHeartbeat() {
 		add(new StreamItem.Heartbeat<>());
 	}
@@ -79,6 +103,9 @@ final class TopicStream<T> implements BlockingWriters.Client {
 			return;
 		}
 		if (!this.isCompleted) {
+			if (this.acceptsBurst.getAsBoolean() && this.buffer.openReserveFor(item)) {
+				scheduleEndOfBurst();
+			}
 			countDropped(this.buffer.add(item));
 		}
 		this.onChange.run();
