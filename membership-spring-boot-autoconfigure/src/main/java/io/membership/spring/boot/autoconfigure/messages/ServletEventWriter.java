@@ -49,6 +49,8 @@ final class ServletEventWriter {
 	/** A wrapper may ignore the listener, so only a call by the server proves this. */
 	private volatile boolean isNonBlocking;
 
+	private boolean hasFallenBack;
+
 	private boolean needsResponseFlush;
 
 	ServletEventWriter(HttpServletResponse response) throws IOException {
@@ -79,7 +81,7 @@ final class ServletEventWriter {
 			}
 			logger.debug("The response refused a WriteListener", ex);
 		}
-		warnIfBlocking();
+		fallBackIfBlocking();
 	}
 
 	/**
@@ -96,8 +98,11 @@ final class ServletEventWriter {
 		return !this.isNonBlocking;
 	}
 
-	void warnIfBlocking() {
+	/** Stops expecting a call of the listener, unless the output is non-blocking. */
+	void fallBackIfBlocking() {
 		if (canBlock() && isReady()) {
+			this.hasFallenBack = true;
+			this.needsResponseFlush = this.isWrapped;
 			blockingWarning
 				.warn("Server-sent events use blocking writes, because {} does not support non-blocking output "
 						+ "with a WriteListener. Each slow client then occupies a thread. Outside of tests, exclude the "
@@ -126,11 +131,21 @@ final class ServletEventWriter {
 			return encode(item);
 		}, MAX_WRITES_PER_TURN);
 		if (this.needsResponseFlush && isReady()) {
-			// Spring's emitter does this too, so a wrapper need not implement flush()
 			this.needsResponseFlush = !this.loop.isFlushed();
-			this.response.flushBuffer();
+			flushResponse();
 		}
 		return hasMore;
+	}
+
+	/** Spring's emitter flushes the response, so a wrapper's stream need not flush. */
+	private void flushResponse() throws IOException {
+		if (this.hasFallenBack && canBlock()) {
+			this.response.flushBuffer();
+		}
+		else {
+			// A wrapper's flushBuffer may flush twice, which non-blocking output refuses
+			this.wrappers.serverOutput().flush();
+		}
 	}
 
 	private static byte @Nullable [] encode(@Nullable StreamItem<?> item) {

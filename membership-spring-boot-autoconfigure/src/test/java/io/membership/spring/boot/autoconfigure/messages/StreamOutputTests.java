@@ -6,7 +6,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.messages.ClusterMessages;
@@ -42,6 +45,10 @@ import static java.net.http.HttpClient.Version.HTTP_1_1;
 import static java.net.http.HttpClient.Version.HTTP_2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 
 /** Tests that values arrive through each kind of output, and which threads write them. */
 @Timeout(120)
@@ -79,6 +86,24 @@ class StreamOutputTests {
 				new Wrapper(new MockHttpServletResponse(), Style.NEVER_READY, new LastWriter()));
 		assertThat(new OutputWrappers(response, response.getOutputStream()).names())
 			.isEqualTo(Output.class.getName() + " of " + Wrapper.class.getName());
+	}
+
+	@Test
+	void wrapperFlushesItsBufferOnlyOnceTheOutputIsKnownToBlock() throws IOException {
+		MockHttpServletResponse response = new MockHttpServletResponse();
+		ServletOutputStream output = new Output(response.getOutputStream(), Style.IGNORES_LISTENER, new LastWriter());
+		HttpServletResponseWrapper wrapper = mock();
+		given(wrapper.getOutputStream()).willReturn(output);
+		given(wrapper.getResponse()).willReturn(response);
+		ServletEventWriter writer = new ServletEventWriter(wrapper);
+		writer.attach(mock(), mock());
+		Queue<StreamItem<?>> items = new ArrayDeque<>(List.of(new StreamItem.Heartbeat<>()));
+		writer.write(items::poll);
+		assertThat(response.isCommitted()).isTrue();
+		then(wrapper).should(never()).flushBuffer();
+		writer.fallBackIfBlocking();
+		writer.write(items::poll);
+		then(wrapper).should().flushBuffer();
 	}
 
 	private ApplicationContext start(Class<?> controller, WebApplicationType type) {
