@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.SessionEndReason;
-import io.membership.spring.boot.autoconfigure.exclusive.internal.time.LeaseHeartbeat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,18 +31,19 @@ final class DatabaseOutageLog {
 
 	/**
 	 * Records a successful renewal.
+	 * @param periodMillis the time between heartbeats, which a slow database lengthens
 	 * @param hadFailed whether an attempt has failed since the previous one
 	 */
-	synchronized void onRenewal(long now, boolean hadFailed) {
+	synchronized void onRenewal(long now, long periodMillis, boolean hadFailed) {
 		if (this.beforeStart == null) {
 			this.beforeStart = new Outage(now - UNOBSERVED_MILLIS, now);
 			if (hadFailed) {
 				this.outages.add(new Outage(Long.MIN_VALUE, now));
 			}
 		}
-		else if (now - this.renewedAt > SessionEndReason.STALE_MILLIS) {
+		else if (now - this.renewedAt > Math.max(SessionEndReason.STALE_MILLIS, periodMillis)) {
 			// One period counts, so that leases also expire while every heartbeat is slow
-			this.outages.add(new Outage(this.renewedAt + LeaseHeartbeat.PERIOD_MILLIS, now));
+			this.outages.add(new Outage(this.renewedAt + periodMillis, now));
 		}
 		this.renewedAt = now;
 		while (!this.outages.isEmpty()

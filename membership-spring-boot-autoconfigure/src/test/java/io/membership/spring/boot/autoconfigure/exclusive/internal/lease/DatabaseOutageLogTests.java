@@ -18,7 +18,7 @@ class DatabaseOutageLogTests {
 
 	@Test
 	void outageCountsAsOneHeartbeatPeriod() {
-		LongStream.of(0, 1000, 61_000, 62_000).forEach((time) -> this.log.onRenewal(START + time, false));
+		LongStream.of(0, 1000, 61_000, 62_000).forEach((time) -> this.log.onRenewal(START + time, 1000, false));
 		assertThat(this.log.reachableMillis(START, START + 62_000, false)).isEqualTo(3000);
 		assertThat(this.log.reachableMillis(START + 30_000, START + 62_000, false)).isEqualTo(1000);
 	}
@@ -28,7 +28,7 @@ class DatabaseOutageLogTests {
 			"false, true, 3600000, 3601000" })
 	void timeBeforeTheStartCountsUnlessAnOutageIsLikely(boolean hadFailed, boolean distrustsStart, long before,
 			long expected) {
-		this.log.onRenewal(START, hadFailed);
+		this.log.onRenewal(START, 1000, hadFailed);
 		assertThat(this.log.reachableMillis(START - before, START + 1000, distrustsStart)).isEqualTo(expected);
 	}
 
