@@ -24,6 +24,11 @@ public record RunRecord(String job, long sequence, RunTrigger trigger, String ho
 				this.committed || hasCommitted, Math.max(time, this.started), outcome);
 	}
 
+	public RunRecord withStartDelayedBy(long millis) {
+		return new RunRecord(this.job, this.sequence, this.trigger, this.holder, this.epoch, this.started + millis,
+				this.committed, this.ended, this.end);
+	}
+
 	public boolean isUnfinished() {
 		return this.end == null;
 	}

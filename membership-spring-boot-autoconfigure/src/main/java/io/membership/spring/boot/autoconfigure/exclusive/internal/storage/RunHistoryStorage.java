@@ -97,9 +97,9 @@ public final class RunHistoryStorage {
 		RunOutcome end = Objects.requireNonNull(run.end());
 		// Earlier releases do not know that reason, and would repeat the run
 		String retries = end.equals(RunOutcome.TIME_LIMIT) ? ", RETRIES_LEFT = 0" : "";
-		String finish = "UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?, COMMITTED = GREATEST(COMMITTED, ?)"
+		String finish = "UPDATE {RUN} SET ENDED = ?, OUTCOME = ?, REASON = ?, COMMITTED = GREATEST(COMMITTED, ?), STARTED = ?"
 				+ retries + ROW;
-		@Nullable Object[] values = { run.ended(), end.outcome(), end.reason(), run.committed() ? 1 : 0, run.job(),
+		@Nullable Object[] values = { run.ended(), end.outcome(), end.reason(), run.committed() ? 1 : 0, run.started(), run.job(),
 				run.sequence(), run.epoch() };
 		if (releasedKey != null && this.storage.dialect() == SqlDialect.POSTGRESQL) {
 			this.storage.update("WITH finished AS (" + finish + ") " + LeaseStorage.RELEASE,

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RunRecorder;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.WaitingThread;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,44 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 		process.source.beforeNext(RUN_END, () -> this.database.advance(passesAfterwards ? hour : 0));
 		process.run(job, (lease) -> this.database.advance(passesAfterwards ? 0 : hour));
 		assertThat(job.millisUntilCatchUp() == 0).isEqualTo(passesAfterwards);
+	}
+
+	@Test
+	void triggerTimeThatPassesWhileTheStartIsStoredIsCaughtUp() {
+		JobProcess process = start();
+		ExclusiveJob job = process.hourlyJob(LOCK);
+		process.source.beforeNext(RUN_START, () -> this.database.advance(Duration.ofHours(1).toMillis()));
+		process.run(job);
+		assertThat(job.millisUntilCatchUp()).isZero();
+	}
+
+	@Test
+	void nextHolderReportsATriggerTimeThatPassedWhileTheStartWasStored() {
+		JobProcess first = start();
+		first.source.beforeNext(RUN_START, () -> this.database.advance(Duration.ofHours(1).toMillis()));
+		first.run(first.hourlyJob(LOCK));
+		first.loseSession();
+		this.database.advance(Duration.ofHours(1).toMillis());
+		JobProcess next = start();
+		assertThat(next.run(next.hourlyJob(LOCK))).isTrue();
+		assertThat(count(next, RunRecorder.MISSED)).isOne();
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 700, 900, 1500 })
+	void silentHolderIsReplacedAboutOneLeaseAfterItsLastRenewal(long millis) {
+		JobProcess holder = start();
+		holder.hourlyJob(LOCK);
+		JobProcess other = start();
+		other.hourlyJob(LOCK);
+		other.source.beforeEach(RENEWAL, () -> this.database.advance(millis));
+		other.heartbeat().heartbeat();
+		holder.heartbeat();
+		long deadline = this.database.millis() + 22_000;
+		for (long begin = this.database.millis(); begin < deadline; begin = this.database.millis()) {
+			this.database.advance(begin + other.heartbeatAndGetDelay() - this.database.millis());
+		}
+		assertThat(holder()).isEqualTo(other.sessionId());
 	}
 
 	@Test
