@@ -64,6 +64,7 @@ final class OutputWrappers {
 				|| this.responseTypesByStreamType.keySet().stream().anyMatch(OutputWrappers::writesSingleBytes);
 	}
 
+	/** No hint can name the application's class, so a native image may not tell. */
 	private static boolean writesSingleBytes(Class<?> type) {
 		Method write = ClassUtils.getMethodIfAvailable(type, "write", byte[].class, int.class, int.class);
 		return write != null && write.getDeclaringClass() == OutputStream.class;
