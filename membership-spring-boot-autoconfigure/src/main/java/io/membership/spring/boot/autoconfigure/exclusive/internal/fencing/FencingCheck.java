@@ -233,7 +233,13 @@ public final class FencingCheck {
 					+ " ON CONFLICT (JOB) DO UPDATE SET DONE = EXCLUDED.DONE)");
 			values.addAll(List.of(cron.job(), lease.lockName(), cron.trigger().time()));
 		}
-		return executor.execute(sql + " SELECT * FROM held", values);
+		try {
+			return executor.execute(sql + " SELECT * FROM held", values);
+		}
+		catch (SQLException ex) {
+			lease.onFencingFailure(ex);
+			throw ex;
+		}
 	}
 
 	private interface StatementExecutor {

@@ -12,8 +12,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
  * Reports {@code DOWN} while the application has exclusive jobs and cannot use their
- * database. Overdue and interrupted jobs appear only in the details, because restarting
- * this instance would not fix them.
+ * database or its tables. Overdue and interrupted jobs appear only in the details,
+ * because restarting this instance would not fix them.
  */
 public final class ExclusiveHealthIndicator implements HealthIndicator {
 
@@ -29,6 +29,10 @@ public final class ExclusiveHealthIndicator implements HealthIndicator {
 		String problem = (coordinator != null) ? coordinator.session().problem() : null;
 		if (problem != null) {
 			return Health.down().withDetail("reason", "This instance cannot run exclusive jobs: " + problem).build();
+		}
+		String damage = (coordinator != null) ? coordinator.session().missingKeys().problem() : null;
+		if (damage != null) {
+			return Health.down().withDetail("reason", damage).build();
 		}
 		Health.Builder health = Health.up().withDetail("holds", names(LocalLockState::isHeld));
 		Map.of("overdue", names((state) -> state.overdueMillis() > 0), "interrupted",

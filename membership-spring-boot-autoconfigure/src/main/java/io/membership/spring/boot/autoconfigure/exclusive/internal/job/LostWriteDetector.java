@@ -33,6 +33,8 @@ public final class LostWriteDetector {
 
 	private static final Logger logger = LoggerFactory.getLogger(LostWriteDetector.class);
 
+	private static final String ADVICE = "In tests, exclude the tables for exclusive jobs from the cleanup. In production, use synchronous replication.";
+
 	private final LockRegistry locks;
 
 	private final MonotonicClock clock;
@@ -65,9 +67,9 @@ public final class LostWriteDetector {
 		if (before != null && isEpochLost) {
 			lock.setLostEpoch(before.epoch());
 			logger
-				.warn("The database has lost an acquisition of an exclusive lock, in a failover to an asynchronous replica or because its row was deleted: "
-						+ "lock={} fencingTokenSeen={} fencingTokenStored={}. Two holders may have used the same fencing token. Use synchronous replication.",
-						lock.name(), before.epoch(), (after != null) ? after.epoch() : 0);
+				.warn("The database has lost an acquisition of an exclusive lock, because a test truncated the tables, its row was deleted, or an asynchronous replica was promoted: "
+						+ "lock={} fencingTokenSeen={} fencingTokenStored={}. Two holders may have used the same fencing token. "
+						+ ADVICE, lock.name(), before.epoch(), (after != null) ? after.epoch() : 0);
 		}
 		lostRuns.forEach((run) -> report(lock, run));
 		if (isEpochLost || !lostRuns.isEmpty()) {
@@ -128,9 +130,9 @@ public final class LostWriteDetector {
 			job.onRunLost(run);
 		}
 		logger
-			.warn("The database has lost a run of an exclusive job or its last commits, in a failover to an asynchronous replica or because its rows were deleted: "
-					+ "lock={} job={} scheduledFor={} ranOn={}. The run is repeated only if that is safe. Check its work, and use synchronous replication.",
-					lock.name(), (job != null) ? job.definition().name() : run.job(),
+			.warn("The database has lost a run of an exclusive job or its last commits, because a test truncated the tables, its rows were deleted, or an asynchronous replica was promoted: "
+					+ "lock={} job={} scheduledFor={} ranOn={}. The run is repeated only if that is safe. Check its work. "
+					+ ADVICE, lock.name(), (job != null) ? job.definition().name() : run.job(),
 					Instant.ofEpochMilli(run.trigger().time()), run.holder());
 	}
 

@@ -126,7 +126,7 @@ class JobKeyResolverTests {
 				null);
 		return new JobKeyResolver(application, LOCK,
 				new ExclusiveTablesSnapshot(this.now, Map.of(1L, new SessionRow(1, profile, this.now, null)), Map.of(),
-						Map.of(), Map.copyOf(this.rows), List.copyOf(this.bindings.values())));
+						Map.of(), Map.copyOf(this.rows), List.copyOf(this.bindings.values()), Set.of()));
 	}
 
 	private void addRow(String key, JobDefinition job) {

@@ -112,7 +112,7 @@ class LostWriteDetectorTests {
 
 	private static ExclusiveTablesSnapshot withRun(RunRecord run) {
 		JobRow row = new JobRow("job", LOCK, "job", null, null, new StoredJobState(0, 0, 0, run));
-		return new ExclusiveTablesSnapshot(NOW, Map.of(), Map.of(), Map.of(), Map.of("job", row), List.of());
+		return new ExclusiveTablesSnapshot(NOW, Map.of(), Map.of(), Map.of(), Map.of("job", row), List.of(), Set.of());
 	}
 
 	private static RunRecord run(long sequence, long epoch, boolean committed, boolean ended) {

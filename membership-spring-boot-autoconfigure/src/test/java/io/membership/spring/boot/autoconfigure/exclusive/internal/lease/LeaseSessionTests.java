@@ -80,6 +80,27 @@ class LeaseSessionTests {
 		assertThat(this.session.snapshot().locks().get("other").epoch()).isOne();
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "1000, If a test truncates all tables", "60000, did not renew them in time" })
+	void missingRowIsBlamedOnALateRenewalOnlyAfterOne(int millis, String cause, CapturedOutput output)
+			throws SQLException {
+		acquire(LOCK);
+		this.database.execute("TRUNCATE TABLE MEMBERSHIP_SESSION");
+		this.database.advance(millis);
+		this.session.renew(PROFILE, false);
+		assertThat(output).contains(cause);
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|',
+			value = { "MEMBERSHIP_WORK | ('other', 1, 7, 0, 'new')", "MEMBERSHIP_CRON | ('job', 'other', 0)" })
+	void duplicateRowOfAnotherApplicationIsNotReported(String table, String row) throws SQLException {
+		this.database
+			.execute("ALTER TABLE %1$s DROP PRIMARY KEY; INSERT INTO %1$s VALUES %2$s, %2$s".formatted(table, row));
+		this.session.read();
+		assertThat(this.session.missingKeys().problem()).isNull();
+	}
+
 	@Test
 	void readOfOneLockDropsItsDeletedRow() throws SQLException {
 		acquire(LOCK);
