@@ -183,6 +183,15 @@ class DatabaseContractTests {
 		}
 
 		@Nested
+		class ReadOnlyPeriod extends ReadOnlyPeriodContract {
+
+			ReadOnlyPeriod() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
 		class TimeLimit extends TimeLimitContract {
 
 			TimeLimit() {

@@ -45,7 +45,10 @@ final class TestDatabaseFactory implements AutoCloseable {
 			return new TestDatabase(this.vendor, name, (user) -> "jdbc:h2:mem:" + name + ";USER=" + user);
 		}
 		new JdbcTemplate(new DriverManagerDataSource(running.url(HOST))).execute("CREATE DATABASE " + name);
-		return new TestDatabase(this.vendor, name, (user) -> running.url(HOST, name, user));
+		// An update then counts only changed rows. The other databases count matched
+		// rows.
+		String options = (this.vendor == DatabaseVendor.MARIADB) ? "&useAffectedRows=true" : "";
+		return new TestDatabase(this.vendor, name, (user) -> running.url(HOST, name, user) + options);
 	}
 
 	@Override

@@ -15,12 +15,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.TypeReference;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The calls that {@link PoolEviction} needs beyond JDBC. They are reflective, because the
- * pools are not dependencies. If one fails, the pool's own checks remain.
+ * The calls that {@link PoolEviction} and {@link PoolBypass} need beyond JDBC. They are
+ * reflective, because the pools are not dependencies. If one fails, the pool's own checks
+ * remain.
  * <p>
  * HikariCP's public {@code evictConnection} is not used. It loses the slot if a routing
  * {@code DataSource} leads to another pool by then, and makes {@code close} fail.
@@ -43,6 +45,29 @@ public final class PoolAdapters {
 	private static final Call AGROAL_FLUSH = new Call("io.agroal.api.AgroalDataSource", "flush",
 			List.of(AGROAL_FLUSH_MODE.type()));
 
+	private static final Call TOMCAT_POOL = new Call("org.apache.tomcat.jdbc.pool.DataSourceProxy", "getPool");
+
+	private static final Call TOMCAT_CREATE = new Call("org.apache.tomcat.jdbc.pool.ConnectionPool", "create",
+			List.of("boolean"));
+
+	private static final Call TOMCAT_CONNECT = new Call(TOMCAT_DISCARD.type(), "connect");
+
+	private static final Call TOMCAT_CONNECTION = new Call(TOMCAT_DISCARD.type(), "getConnection");
+
+	private static final Call DBCP_FACTORY = new Call("org.apache.commons.dbcp2.BasicDataSource",
+			"createConnectionFactory");
+
+	private static final Call DBCP_CONNECT = new Call("org.apache.commons.dbcp2.ConnectionFactory", "createConnection");
+
+	private static final Call C3P0_SOURCE = new Call("com.mchange.v2.c3p0.impl.PoolBackedDataSourceBase",
+			"getConnectionPoolDataSource");
+
+	private static final Call C3P0_DRIVER = new Call("com.mchange.v2.c3p0.impl.WrapperConnectionPoolDataSourceBase",
+			"getNestedDataSource");
+
+	/** c3p0's other types may keep the credentials apart from the driver. */
+	private static final String C3P0_POOL = "com.mchange.v2.c3p0.ComboPooledDataSource";
+
 	private static final String H2_CONNECTION = "org.h2.jdbc.JdbcConnection";
 
 	private static final ClassLoader LOADER = PoolAdapters.class.getClassLoader();
@@ -57,8 +82,11 @@ public final class PoolAdapters {
 			handle.getEntry().registerHint(hints, loader);
 			handle.mark().registerHint(hints, loader);
 		}
-		List.of(TOMCAT_DISCARD, AGROAL_FLUSH_MODE, AGROAL_FLUSH).forEach((call) -> call.registerHint(hints, loader));
+		List.of(TOMCAT_DISCARD, TOMCAT_POOL, TOMCAT_CREATE, TOMCAT_CONNECT, TOMCAT_CONNECTION, DBCP_FACTORY,
+				DBCP_CONNECT, C3P0_SOURCE, C3P0_DRIVER, AGROAL_FLUSH_MODE, AGROAL_FLUSH)
+			.forEach((call) -> call.registerHint(hints, loader));
 		hints.registerTypeIfPresent(loader, H2_CONNECTION);
+		hints.registerTypeIfPresent(loader, C3P0_POOL);
 	}
 
 	/** Returns whether this is a handle of HikariCP or Agroal. */
@@ -88,6 +116,44 @@ public final class PoolAdapters {
 			logger.debug("Could not mark a connection for eviction from its pool", ex);
 		}
 		return false;
+	}
+
+	static boolean canLogIn(DataSource pool) {
+		return findPool(pool, TOMCAT_POOL.type()) != null || findPool(pool, DBCP_FACTORY.type()) != null
+				|| findPool(pool, C3P0_POOL) != null;
+	}
+
+	/** Opens a connection outside Tomcat's pool, c3p0 or Commons DBCP. */
+	static @Nullable Connection logIn(DataSource pool) throws SQLException {
+		try {
+			Object tomcat = findPool(pool, TOMCAT_POOL.type());
+			if (tomcat != null) {
+				Object entry = TOMCAT_CREATE.invoke(TOMCAT_POOL.invoke(tomcat), false);
+				TOMCAT_CONNECT.invoke(entry);
+				return (Connection) TOMCAT_CONNECTION.invoke(entry);
+			}
+			Object c3p0 = findPool(pool, C3P0_POOL);
+			if (c3p0 != null && C3P0_DRIVER.invoke(C3P0_SOURCE.invoke(c3p0)) instanceof DataSource driver) {
+				return driver.getConnection();
+			}
+			Object dbcp = findPool(pool, DBCP_FACTORY.type());
+			return (dbcp != null) ? (Connection) DBCP_CONNECT.invoke(DBCP_FACTORY.invoke(dbcp)) : null;
+		}
+		catch (ReflectiveOperationException ex) {
+			if (ex.getCause() instanceof SQLException cause) {
+				throw cause;
+			}
+			logger.debug("Could not use the pool's source of connections", ex);
+			return null;
+		}
+	}
+
+	private static @Nullable Object findPool(DataSource pool, String typeName) {
+		if (!ClassUtils.isPresent(typeName, LOADER)) {
+			return null;
+		}
+		Object found = DataSourceUnwrapper.unwrap(pool, ClassUtils.resolveClassName(typeName, LOADER));
+		return (found != null) ? found : unwrap(pool, typeName);
 	}
 
 	static boolean isAgroal(DataSource pool) {

@@ -36,11 +36,12 @@ class DedicatedConnectionTests {
 	}
 
 	@Test
-	void networkTimeoutAppliesUntilTheConnectionReturnsToThePool() throws SQLException {
+	void settingsApplyUntilTheConnectionReturnsToThePool() throws SQLException {
 		open("PostgreSQL");
 		assertThat(this.driver.connection(0).networkTimeout).isEqualTo(4000);
 		this.connection.close();
-		assertThat(this.driver.connection(0).calls()).endsWith("setNetworkTimeout=60000", "close");
+		assertThat(this.driver.connection(0).calls()).endsWith("setAutoCommit=false", "setNetworkTimeout=60000",
+				"close");
 	}
 
 	@ParameterizedTest

@@ -158,7 +158,7 @@ class PoolBypassTests {
 		reserved.open(null, null);
 		pooled.catalog = "later";
 		for (int i = 0; i < 2; i++) {
-			reserved.open(new SQLException("broken", "08006"), "UPDATE");
+			reserved.open(new SQLException("broken", "08006"), new DedicatedConnection.Proof("UPDATE", "SELECT"));
 		}
 		reserved.close();
 		List<String> calls = this.driver.connection(2).calls();
