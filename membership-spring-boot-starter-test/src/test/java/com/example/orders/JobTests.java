@@ -1,5 +1,7 @@
 package com.example.orders;
 
+import java.time.Duration;
+
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.test.AutoConfigureTestMembership;
 import io.membership.spring.boot.test.TestMesh;
@@ -17,13 +19,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 class JobTests {
 
 	@Test
-	void runsOnlyOnTheOwner(@Autowired TestMesh mesh, @Autowired Reminders reminders) {
-		assertThat(reminders.send()).isEqualTo("sent");
-
-		mesh.ownNothing();
+	void failsOverAfterACrash(@Autowired TestMesh mesh, @Autowired Reminders reminders) {
+		Reminders other = mesh.addInstance("b:3301", "membership.ownership.weight=100").bean(Reminders.class);
+		assertThat(other.send()).isEqualTo("sent");
 		assertThat(reminders.send()).isNull(); // The call was skipped
 
-		mesh.ownAll();
+		mesh.kill("b:3301");
+		mesh.run(Duration.ofSeconds(2)); // The new owner waits before it starts
+
 		assertThat(reminders.send()).isEqualTo("sent");
 	}
 
