@@ -71,6 +71,15 @@ class TestMeshTests {
 	}
 
 	@Test
+	void peerCanLeaveAfterTheNetworkWasHealedDirectly(@Autowired VirtualNetwork healed) {
+		TestPeer peer = this.mesh.addPeer("b:3301");
+		this.mesh.partition("b:3301");
+		healed.heal();
+		peer.leave();
+		assertThat(this.mesh.status(peer.uri())).isEqualTo(MemberStatus.LEFT);
+	}
+
+	@Test
 	void applicationHasDefaultUri() {
 		assertThat(this.mesh.applicationUri()).hasToString("app:3301");
 	}
