@@ -110,7 +110,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 		this.reachability = new ReachabilityHistory(this.network);
 		this.encryption = encryption();
 		this.checkers.add(new FalseDeathChecker(this));
-		if (scenario.has(FaultScenarioSetting.TARANTOOL)) {
+		// The guarantee for Tarantool needs members that advertise IP addresses
+		if (scenario.has(FaultScenarioSetting.TARANTOOL) && !scenario.has(FaultScenarioSetting.NAMED)) {
 			this.checkers.add(new TarantoolTimeoutChecker(this));
 			this.checkers.add(new TarantoolStateChecker(this));
 		}

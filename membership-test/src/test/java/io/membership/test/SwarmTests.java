@@ -128,6 +128,12 @@ class SwarmTests {
 		FaultScenario.parse("nodes/105/2/owners,lifelines/twin:7+0").run();
 	}
 
+	/** The guarantee for Tarantool does not hold with host names, but the others do. */
+	@Test
+	void clusterConvergesAfterANamedMemberSwapsItsAddressWithTarantool() {
+		FaultScenario.parse("nodes/20261443/9/named,tarantool/swap:52259+5720,reject_and_reset:47682+0").run();
+	}
+
 	/** The Java members retry that seed, and the renamed one, every few periods. */
 	@Test
 	void clusterIsIdleAlthoughItsTarantoolSeedHasVanished() {
