@@ -1,8 +1,6 @@
 package io.membership.messaging;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +12,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.membership.Encryption;
@@ -23,7 +22,10 @@ import io.membership.MemberUri;
 import io.membership.MessageException;
 import io.membership.Messages;
 import io.membership.messaging.ByteBudget.SharedContent;
+import io.membership.net.DatagramPort;
 import io.membership.net.ProtocolThread;
+import io.membership.net.RefusalDetector;
+import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -116,22 +118,13 @@ class MessageTransportTests {
 	}
 
 	private MessageTransport createTransport() {
-		Member self = member(MemberUri.parse("self:1"));
-		Map<MemberUri, Member> all = Map.of(self.uri(), self, PEER, member(PEER));
-		ReadableMembers members = proxy(ReadableMembers.class, (proxy, method, arguments) -> switch (method.getName()) {
-			case "self" -> self;
-			case "get" -> all.get((MemberUri) arguments[0]);
-			case "snapshot" -> all;
-			case "version" -> 1L;
-			default -> false;
-		});
+		ReadableMembers members = new TwoMembers(member(MemberUri.parse("self:1")), member(PEER));
 		MessageCounters counters = new MessageCounters(() -> 0);
-		MessageThread thread = new MessageThread(() -> proxy(ProtocolThread.class, this::call), counters);
+		MessageThread thread = new MessageThread(FailingThread::new, counters);
 		ConnectionKeys keys = new ConnectionKeys(Encryption.NONE, true);
-		return new MessageTransport(
-				new MessageContext(thread, proxy(MessageNetwork.class, this::call), members,
-						new ReceiverDirectory(members), () -> keys, new ByteBudget(1 << 20), new ByteBudget(1 << 20),
-						new ReplyBudget(0), counters, () -> this.now, () -> this.now / 1000, () -> new Random(1)),
+		return new MessageTransport(new MessageContext(thread, new FailingNetwork(), members,
+				new ReceiverDirectory(members), () -> keys, new ByteBudget(1 << 20), new ByteBudget(1 << 20),
+				new ReplyBudget(0), counters, () -> this.now, () -> this.now / 1000, () -> new Random(1)),
 				new TopicRegistry((topic) -> {
 					throw new UnsupportedOperationException();
 				}));
@@ -143,25 +136,116 @@ class MessageTransportTests {
 				Instant.EPOCH, null, null, null);
 	}
 
-	private @Nullable Object call(Object proxy, Method method, Object[] arguments) {
-		if (Set.of("execute", "schedule", "resolve", "clusterTag").contains(method.getName())
-				&& --this.callsUntilError == 0) {
+	private void countCall() {
+		if (--this.callsUntilError == 0) {
 			throw new OutOfMemoryError("on purpose");
 		}
-		switch (method.getName()) {
-			case "execute" -> attempt((Runnable) arguments[0]);
-			case "schedule" ->
-				this.timers.add(new Timer(this.now + ((Duration) arguments[0]).toNanos(), (Runnable) arguments[1]));
-			case "resolve" -> this.connectionAttempts.add(this.now);
-			default -> {
-				// The other calls have no effect
-			}
-		}
-		return Map.of("isCurrentThread", true, "clusterTag", 0L, "acceptedClusterTags", Set.of()).get(method.getName());
 	}
 
-	private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-		return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, handler));
+	private final class FailingThread implements ProtocolThread {
+
+		@Override
+		public void execute(Runnable task) {
+			countCall();
+			attempt(task);
+		}
+
+		@Override
+		public Cancellable schedule(Duration delay, Runnable task) {
+			countCall();
+			Timer timer = new Timer(MessageTransportTests.this.now + delay.toNanos(), task);
+			MessageTransportTests.this.timers.add(timer);
+			return () -> MessageTransportTests.this.timers.remove(timer);
+		}
+
+		@Override
+		public boolean isCurrentThread() {
+			return true;
+		}
+
+		@Override
+		public void start() {
+		}
+
+		@Override
+		public void register(DatagramPort port, Runnable onReadable) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public RefusalDetector createRefusalDetector() {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void close(DatagramPort port) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void close() {
+		}
+
+	}
+
+	private final class FailingNetwork implements MessageNetwork {
+
+		@Override
+		public void resolve(MemberUri member, Consumer<InetSocketAddress> callback) {
+			countCall();
+			MessageTransportTests.this.connectionAttempts.add(MessageTransportTests.this.now);
+		}
+
+		@Override
+		public long clusterTag() {
+			countCall();
+			return 0;
+		}
+
+		@Override
+		public Set<Long> acceptedClusterTags() {
+			return Set.of();
+		}
+
+		@Override
+		public InetSocketAddress boundAddress() {
+			throw new UnsupportedOperationException();
+		}
+
+	}
+
+	private record TwoMembers(Member self, Member peer) implements ReadableMembers {
+
+		@Override
+		public @Nullable Member get(MemberUri uri) {
+			return snapshot().get(uri);
+		}
+
+		@Override
+		public Map<MemberUri, Member> snapshot() {
+			return Map.of(this.self.uri(), this.self, this.peer.uri(), this.peer);
+		}
+
+		@Override
+		public boolean isFinishing(MemberUri member) {
+			return false;
+		}
+
+		@Override
+		public @Nullable Duration timeSinceDeath(MemberUri member) {
+			return null;
+		}
+
+		@Override
+		public boolean hasNoCaches(MemberUri member) {
+			return false;
+		}
+
+		@Override
+		public long version() {
+			return 1;
+		}
+
 	}
 
 	private record Timer(long dueNanos, Runnable task) {

@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import ch.qos.logback.classic.Level;
 import io.membership.Evidence;
@@ -100,7 +101,10 @@ class LifelineNodeTests {
 		assertThat(this.nodes).extracting((node) -> node.member(uri).map(Member::evidence).orElseThrow())
 			.anySatisfy((evidence) -> {
 				assertThat(evidence.cause()).isEqualTo(Evidence.Cause.REFUSED);
-				assertThat(evidence.refused()).hasSizeGreaterThan(1);
+				assertThat(evidence.refused()).isNotEmpty();
+				// A broken lifeline makes a member a witness without a refusal
+				assertThat(Stream.concat(evidence.refused().stream(), evidence.accusers().stream()).distinct())
+					.hasSizeGreaterThan(1);
 			});
 	}
 
