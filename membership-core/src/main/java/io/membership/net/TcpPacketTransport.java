@@ -322,8 +322,8 @@ final class TcpPacketTransport implements StreamPort {
 			this.reader = reader;
 		}
 
-		@SuppressWarnings("ByteBufferBackingArray") // Each frame has its own backing
-													// array
+		// Each frame has its own backing array
+		@SuppressWarnings("ByteBufferBackingArray")
 		void read() {
 			try {
 				for (int i = 0; i < READS_PER_ITERATION; i++) {

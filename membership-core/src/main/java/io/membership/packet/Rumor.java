@@ -159,8 +159,8 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @param previous the previous entry, or {@code null}
 	 * @param interner lets entries with equal supplements share one instance
 	 */
-	@SuppressWarnings("ReferenceEquality") // The identity check tells whether this rumor
-											// already holds the shared instance
+	// The identity check tells whether this rumor already holds the shared instance
+	@SuppressWarnings("ReferenceEquality")
 	public Rumor mergeInto(@Nullable Rumor previous, ExtensionFieldsInterner interner) {
 		Payload newest = (this.payload != null || previous == null) ? this.payload : previous.payload;
 		RumorExtensionFields retained = interner.intern(

@@ -186,8 +186,8 @@ public final class RumorExtensionFields {
 	/**
 	 * Compares all fields except the boot id and the address.
 	 */
-	@SuppressWarnings("ReferenceEquality") // The identity check skips the list
-											// comparisons
+	// The identity check skips the list comparisons
+	@SuppressWarnings("ReferenceEquality")
 	boolean equalsIgnoringProcess(RumorExtensionFields other) {
 		return this == other || (this.capabilities == other.capabilities && this.suspectedBy.equals(other.suspectedBy)
 				&& this.refused.equals(other.refused) && this.keys.equals(other.keys));

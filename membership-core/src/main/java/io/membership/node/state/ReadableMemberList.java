@@ -148,8 +148,8 @@ public final class ReadableMemberList implements ReadableMembers {
 	 * Stores a member's state.
 	 * @return {@code false} if only the time of the last contact has changed
 	 */
-	@SuppressWarnings("ReferenceEquality") // If only the contact time changed, the state
-											// is the same object
+	// If only the contact time changed, the state is the same object
+	@SuppressWarnings("ReferenceEquality")
 	public boolean put(MemberSnapshot snapshot) {
 		// A reader that finds the member dead must also find the time of its death
 		if (!MemberStatuses.isAliveOrSuspect(snapshot.state().status())) {

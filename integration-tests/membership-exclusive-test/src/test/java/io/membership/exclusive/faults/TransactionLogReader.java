@@ -77,8 +77,7 @@ final class TransactionLogReader {
 					Matcher found = TAKEOVER.matcher(String.valueOf(row.getString("info")));
 					if (found.find()) {
 						// PostgreSQL logs the new epoch. MariaDB logs the statement, and
-						// an UPDATE
-						// ends with the old epoch.
+						// an UPDATE ends with the old epoch.
 						long epoch = Long.parseLong(found.group(2)) + (found.group().startsWith("SET") ? 1 : 0);
 						this.epochs.merge(found.group(1), epoch, Math::max);
 					}
