@@ -139,7 +139,7 @@ class CrashReportBroadcastTests {
 		if (!answers) {
 			target.stopAnswering();
 		}
-		this.parts.detector().probeAfterLifelineBreak(target.uri(), null);
+		this.parts.triggers().onLifelineBroken(target.uri(), null);
 		this.cluster.advance(ROUND);
 		spread(SwimTestData.rumor(target.uri(), MemberStatus.SUSPECT, 2)
 			.with(RumorExtensionFields.ofSuspicion(List.of(this.peers.get(2).uri()),

@@ -123,7 +123,7 @@ class DeathReportTests {
 	}
 
 	private int fullProbes() {
-		return this.node.parts().probes().count(Probe.Reason.VERIFY_DEATH);
+		return this.node.parts().probes().count(Probe.Trigger.VERIFY_DEATH);
 	}
 
 	private void reportSubject(MemberStatus status) {

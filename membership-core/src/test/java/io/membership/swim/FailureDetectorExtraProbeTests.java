@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.membership.swim.probe.FailureDetector;
 import io.membership.swim.probe.InflightProbes;
 import io.membership.swim.probe.Probe;
+import io.membership.swim.probe.ProbeSteps;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,17 +38,17 @@ class FailureDetectorExtraProbeTests {
 	@CsvSource({ "1, 1", "3, 0" })
 	void onlyAnAnswerFromAnotherMemberEndsASeriesOfTimeouts(int answering, int extraProbes) {
 		reportTimeout();
-		this.detector.probe(Probe.Reason.CALL_FAILED, uri(answering));
+		this.detector.probe(Probe.Trigger.CALL_FAILED, uri(answering));
 		this.cluster.advance(ScriptedCluster.MOMENT);
 		reportTimeout();
-		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(extraProbes);
+		assertThat(this.probes.count(Probe.Trigger.EXPEDITED)).isEqualTo(extraProbes);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "1, 0", "0, 1" })
 	void aLateAnswerPreventsExtraProbesForOneSuspectTimeout(int nanosEarlier, int extraProbes) {
 		this.target.stopAnswering();
-		this.detector.probeAfterFailedCall(this.target.uri());
+		this.cluster.parts.triggers().probeAfterFailedCall(this.target.uri());
 		await("an indirect probe", () -> !ScriptedCluster.pings(this.prober, this.target).isEmpty());
 		this.target.ack(this.cluster.node.uri(), ScriptedCluster.pings(this.prober, this.target).get(0));
 		await("the late answer", () -> this.probes.pendingFor(this.target.uri()).isEmpty());
@@ -55,7 +56,7 @@ class FailureDetectorExtraProbeTests {
 		this.cluster.parts.health().onPacketReceived();
 		reportTimeout();
 		reportTimeout();
-		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(extraProbes);
+		assertThat(this.probes.count(Probe.Trigger.EXPEDITED)).isEqualTo(extraProbes);
 	}
 
 	/**
@@ -68,28 +69,28 @@ class FailureDetectorExtraProbeTests {
 		IntStream.range(10, 20).forEach((number) -> this.cluster.add(uri(number)));
 		this.cluster.advance(Duration.ofMillis(silentMillis));
 		IntStream.range(0, 6).forEach((any) -> reportTimeout());
-		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(extraProbes);
+		assertThat(this.probes.count(Probe.Trigger.EXPEDITED)).isEqualTo(extraProbes);
 	}
 
 	@Test
 	void promptResponseBetweenFailuresAllowsExtraProbesDuringSilence() {
 		reportTimeout();
-		this.detector.probe(Probe.Reason.PERIODIC, this.prober.uri());
+		this.detector.probe(Probe.Trigger.PERIODIC, this.prober.uri());
 		this.cluster.advance(Duration.ofSeconds(2));
 		reportTimeout();
 		reportTimeout();
-		assertThat(this.probes.count(Probe.Reason.EXPEDITED)).isEqualTo(1);
+		assertThat(this.probes.count(Probe.Trigger.EXPEDITED)).isEqualTo(1);
 	}
 
 	@Test
 	void restartingThePeriodsAbandonsTheProbesInFlight() {
-		this.detector.probeAfterFailedCall(this.target.uri());
+		this.cluster.parts.triggers().probeAfterFailedCall(this.target.uri());
 		this.detector.start();
-		assertThat(this.probes.has(Probe.Reason.CALL_FAILED, this.target.uri())).isFalse();
+		assertThat(this.probes.has(Probe.Trigger.CALL_FAILED, this.target.uri())).isFalse();
 	}
 
 	private void reportTimeout() {
-		this.detector.onDirectProbeFailed(this.probes.create(Probe.Reason.PERIODIC, this.target.uri(), this.detector));
+		ProbeSteps.failDirectProbe(this.detector, this.probes, this.target.uri());
 	}
 
 	private void await(String what, BooleanSupplier condition) {

@@ -9,8 +9,8 @@ import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message.Capability;
 import io.membership.packet.RumorExtensionFields;
-import io.membership.swim.probe.IcmpRefusalFilter;
 import io.membership.swim.probe.LifelineMonitor;
+import io.membership.swim.state.CrashEvidence;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.Suspicion;
 
@@ -40,7 +40,7 @@ public final class FailureDetectorFixture {
 
 	final LifelineMonitor lifelines;
 
-	public final IcmpRefusalFilter refusals;
+	public final CrashEvidence crashEvidence;
 
 	public FailureDetectorFixture() {
 		this(new NoOpListeners());
@@ -50,8 +50,8 @@ public final class FailureDetectorFixture {
 		this.context = new ProtocolFixture(this.environment, () -> this.options, SELF, listeners);
 		this.context.addresses().disableValidation();
 		this.table = this.context.table();
-		this.lifelines = this.context.newLifelineMonitor();
-		this.refusals = this.context.newRefusalFilter(this.lifelines);
+		this.crashEvidence = this.context.newCrashEvidence();
+		this.lifelines = this.context.newLifelineMonitor(this.crashEvidence);
 		add(SELF);
 		this.lifelines.applyOptions();
 	}

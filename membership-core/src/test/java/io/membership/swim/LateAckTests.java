@@ -49,7 +49,7 @@ class LateAckTests {
 	@Test
 	void shortAckAfterTheTimeoutCountsOnlyFromTheTarget() {
 		this.cluster.parts.table().updateMeasurements(this.target.uri(), Capability.VIEW_DIGEST.bit());
-		this.cluster.parts.detector().probe(Probe.Reason.EXPEDITED, this.target.uri());
+		this.cluster.parts.detector().probe(Probe.Trigger.EXPEDITED, this.target.uri());
 		awaitTimeout(this.target);
 		long sequence = this.target.last(Message.ShortPing.class).sequence();
 		shortAck(this.prober, sequence);
@@ -129,7 +129,7 @@ class LateAckTests {
 
 	private ProbeData probe(FakePeer peer) {
 		peer.clearReceived();
-		this.cluster.parts.detector().probe(Probe.Reason.CALL_FAILED, peer.uri());
+		this.cluster.parts.detector().probe(Probe.Trigger.CALL_FAILED, peer.uri());
 		this.cluster.advance(ScriptedCluster.MOMENT);
 		return ScriptedCluster.pings(peer, peer).get(0);
 	}

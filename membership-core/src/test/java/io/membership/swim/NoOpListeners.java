@@ -9,7 +9,7 @@ import io.membership.packet.Rumor;
 import io.membership.swim.gossip.AmplificationLimiter;
 import io.membership.swim.gossip.DeathVerifier;
 import io.membership.swim.gossip.RumorDisseminator;
-import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.state.CrashEvidence;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
 import io.membership.swim.state.ProtocolEnvironment;
@@ -29,13 +29,13 @@ public class NoOpListeners
 		return fixture;
 	}
 
-	public static IcmpRefusalFilter refusals(ProtocolFixture fixture) {
-		return fixture.newRefusalFilter(fixture.newLifelineMonitor());
+	public static CrashEvidence crashEvidence(ProtocolFixture fixture) {
+		return fixture.newCrashEvidence();
 	}
 
 	/** Returns a verifier whose pings and probes are never sent. */
 	public static DeathVerifier verifier(ProtocolFixture fixture, RumorDisseminator dissemination) {
-		return fixture.newDeathVerifier(refusals(fixture), dissemination, new DeathVerifier.VerificationPinger() {
+		return fixture.newDeathVerifier(crashEvidence(fixture), dissemination, new DeathVerifier.VerificationPinger() {
 
 			@Override
 			public void probe(Rumor rumor) {

@@ -45,7 +45,8 @@ class OverloadTests {
 		sameHostMembers.forEach(
 				(known) -> this.parts.table().apply(known.as(MemberStatus.SUSPECT).with(accusation), RUMOR_EVIDENCE));
 		this.cluster.advance(Duration.ofMillis(1));
-		assertThat(this.parts.probes().count(Probe.Reason.SAME_HOST)).isEqualTo(SameHostCrashProber.MAX_REFUSAL_PROBES);
+		assertThat(this.parts.probes().count(Probe.Trigger.SAME_HOST))
+			.isEqualTo(SameHostCrashProber.MAX_REFUSAL_PROBES);
 	}
 
 	@Test
@@ -56,9 +57,9 @@ class OverloadTests {
 		this.cluster.advance(Duration.ofMillis(2900));
 		this.peers.forEach(FakePeer::stopAnswering);
 		this.cluster.advance(Duration.ofSeconds(2));
-		assertThat(this.parts.probes().count(Probe.Reason.EXPEDITED)).isZero();
+		assertThat(this.parts.probes().count(Probe.Trigger.EXPEDITED)).isZero();
 		this.cluster.until("an extra probe", Duration.ofSeconds(5),
-				() -> this.parts.probes().count(Probe.Reason.EXPEDITED) > 0);
+				() -> this.parts.probes().count(Probe.Trigger.EXPEDITED) > 0);
 	}
 
 }

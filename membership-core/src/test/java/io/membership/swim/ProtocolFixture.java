@@ -24,13 +24,16 @@ import io.membership.swim.gossip.PiggybackSender;
 import io.membership.swim.gossip.RumorDisseminator;
 import io.membership.swim.gossip.TarantoolPayloadLimit;
 import io.membership.swim.probe.EventReplayProtection;
-import io.membership.swim.probe.IcmpRefusalFilter;
+import io.membership.swim.probe.FailureDetector;
+import io.membership.swim.probe.FinalPingSender;
 import io.membership.swim.probe.InflightProbes;
 import io.membership.swim.probe.LifelineMonitor;
+import io.membership.swim.probe.OneShotPinger;
 import io.membership.swim.probe.ProbeRouting;
 import io.membership.swim.probe.ProbeSchedule;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.CompactMemberStorage;
+import io.membership.swim.state.CrashEvidence;
 import io.membership.swim.state.LocalHealth;
 import io.membership.swim.state.MemberTable;
 import io.membership.swim.state.PauseAwareClock;
@@ -78,6 +81,18 @@ public final class ProtocolFixture {
 		return protocol.wiring().probes();
 	}
 
+	public static FailureDetector detectorOf(SwimProtocol protocol) {
+		return protocol.wiring().detector();
+	}
+
+	public static OneShotPinger pingerOf(SwimProtocol protocol) {
+		return protocol.wiring().pinger();
+	}
+
+	public static FinalPingSender finalPingSenderOf(SwimProtocol protocol) {
+		return protocol.wiring().finalPingSender();
+	}
+
 	public LocalHealth health() {
 		return this.health;
 	}
@@ -107,9 +122,9 @@ public final class ProtocolFixture {
 		return new PiggybackSender(this.health, this.table, this.capabilities, this.addresses, dissemination);
 	}
 
-	public ProbeRouting newProbeRouting(PiggybackSender messenger, IcmpRefusalFilter refusals) {
+	public ProbeRouting newProbeRouting(PiggybackSender messenger, CrashEvidence crashEvidence) {
 		return new ProbeRouting(this.environment, this.options, this.health, this.table, this.capabilities, messenger,
-				refusals);
+				crashEvidence);
 	}
 
 	public MissingMemberPinger newPingQueue(MissingMemberPinger.Pace pace, Predicate<MemberUri> isMissed,
@@ -131,8 +146,8 @@ public final class ProtocolFixture {
 		return new ProbeSchedule(this.environment, this.options, this.table, this.addresses);
 	}
 
-	IcmpRefusalFilter newRefusalFilter(LifelineMonitor lifelines) {
-		return new IcmpRefusalFilter(this.environment, this.options, this.table, this.capabilities, lifelines);
+	CrashEvidence newCrashEvidence() {
+		return new CrashEvidence(this.environment, this.options, this.table, this.capabilities);
 	}
 
 	public DuplicateUriDetector newDuplicateUriDetector() {
@@ -144,9 +159,9 @@ public final class ProtocolFixture {
 				this.addresses, roundTripNanos);
 	}
 
-	public DeathVerifier newDeathVerifier(IcmpRefusalFilter refusals, RumorDisseminator dissemination,
+	public DeathVerifier newDeathVerifier(CrashEvidence crashEvidence, RumorDisseminator dissemination,
 			DeathVerifier.VerificationPinger requests) {
-		return new DeathVerifier(this.options, this.table, this.capabilities, refusals, dissemination, requests);
+		return new DeathVerifier(this.options, this.table, this.capabilities, crashEvidence, dissemination, requests);
 	}
 
 	public ForeignClusterFilter newForeignClusterFilter(RumorDisseminator dissemination, Consumer<MemberUri> contact) {
@@ -167,9 +182,9 @@ public final class ProtocolFixture {
 				new TarantoolPayloadLimit(this.environment, this.options, this.table, this.capabilities));
 	}
 
-	LifelineMonitor newLifelineMonitor() {
+	LifelineMonitor newLifelineMonitor(CrashEvidence crashEvidence) {
 		return new LifelineMonitor(this.environment, this.options, this.clock, this.table, this.capabilities,
-				this.addresses, (member, otherWatcher) -> {
+				this.addresses, crashEvidence, (member, otherWatcher) -> {
 				});
 	}
 

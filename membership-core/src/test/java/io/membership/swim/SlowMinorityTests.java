@@ -123,7 +123,7 @@ class SlowMinorityTests {
 
 	private ProbeData probe(FakePeer peer) {
 		peer.clearReceived();
-		this.cluster.parts.detector().probe(Probe.Reason.CALL_FAILED, peer.uri());
+		this.cluster.parts.detector().probe(Probe.Trigger.CALL_FAILED, peer.uri());
 		this.cluster.advance(MOMENT);
 		return ScriptedCluster.pings(peer, peer).get(0);
 	}

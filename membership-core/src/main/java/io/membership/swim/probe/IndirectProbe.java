@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The indirect phase of one probe: records the members that were asked to probe the
- * target, and their NACKs and refusals (SWIM §4.1, Lifeguard §IV.A). A NACK also shows
+ * target, and their NACKs and refusals (SWIM §3.1, Lifeguard §IV.A). A NACK also shows
  * that this node can still receive packets.
  */
 final class IndirectProbe {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * The node logs one warning for each advertised address. If all protocol extensions are
  * off, the node also suspects itself, as Tarantool does.
  */
-public final class SelfReachabilityCheck {
+final class SelfReachabilityCheck {
 
 	/**
 	 * The number of consecutive failed self-probes after which the warning is logged.
@@ -34,7 +34,7 @@ public final class SelfReachabilityCheck {
 
 	private boolean warned;
 
-	public SelfReachabilityCheck(MemberTable table) {
+	SelfReachabilityCheck(MemberTable table) {
 		this.table = table;
 	}
 

@@ -1,5 +1,5 @@
 /**
- * Failure detection (SWIM §4.1 with the Lifeguard extensions). This package schedules and
+ * Failure detection (SWIM §3.1 with the Lifeguard extensions). This package schedules and
  * runs direct and indirect probes, answers the probes of other members, and reports
  * failed members as suspect or dead. ICMP port unreachable errors and lifelines (idle TCP
  * connections) speed up the detection of crashes. Late ACKs raise the local health

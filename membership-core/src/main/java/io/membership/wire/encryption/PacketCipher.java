@@ -6,12 +6,11 @@ import java.util.List;
 import io.membership.EncryptionKey;
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
-import io.membership.wire.PacketCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts and decrypts whole packets. Every member of a cluster must be able to decrypt
- * what any other member encrypts. Not thread-safe: each {@link PacketCodec} needs its own
+ * what any other member encrypts. Not thread-safe: each {@code PacketCodec} needs its own
  * instance.
  */
 public interface PacketCipher {

@@ -54,7 +54,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	private final RumorDisseminator dissemination = this.fixture.context.newDissemination();
 
-	private final DeathVerifier verifier = this.fixture.context.newDeathVerifier(this.fixture.refusals,
+	private final DeathVerifier verifier = this.fixture.context.newDeathVerifier(this.fixture.crashEvidence,
 			this.dissemination, this);
 
 	/** The verification steps taken for the target, in order. */
@@ -130,7 +130,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	@Test
 	void thisNodesOwnRefusalDoesNotReplaceThePing() {
-		this.fixture.refusals.record(TARGET);
+		this.fixture.crashEvidence.recordRefusal(TARGET);
 		verify(CONCLUSIVE);
 		assertThat(this.steps).containsExactly(Step.SHORT_PING);
 	}
@@ -144,7 +144,7 @@ class DeathVerifierEvidenceTests implements DeathVerifier.VerificationPinger {
 
 	@Test
 	void thePingHasTheFullTimeoutOnANodeThatLostThreeLifelines() {
-		List.of(uri(3), uri(3, 1), uri(4)).forEach(this.fixture.refusals::lifelineBroke);
+		List.of(uri(3), uri(3, 1), uri(4)).forEach(this.fixture.crashEvidence::lifelineBroke);
 		verify(CONCLUSIVE);
 		assertThat(this.steps).containsExactly(Step.FULL_PING);
 	}

@@ -48,7 +48,8 @@ class AckTimeoutTests {
 	private final LocalHealth health = this.context.health();
 
 	private final ProbeRouting routing = this.context.newProbeRouting(
-			this.context.newPiggybackSender(this.context.newDissemination()), NoOpListeners.refusals(this.context));
+			this.context.newPiggybackSender(this.context.newDissemination()),
+			NoOpListeners.crashEvidence(this.context));
 
 	@BeforeEach
 	void addJavaAndTarantoolMembers() {

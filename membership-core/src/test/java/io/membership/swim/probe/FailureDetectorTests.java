@@ -35,7 +35,7 @@ import static io.membership.swim.SwimTestData.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests direct probes, indirect probes and suspicion (SWIM §4.1 and §4.2).
+ * Tests direct probes, indirect probes and suspicion (SWIM §3.1 and §4.2).
  */
 class FailureDetectorTests {
 

@@ -50,33 +50,32 @@ class InflightProbesTests {
 
 	@Test
 	void ackIsMatchedByTargetAndTimestamp() {
-		Probe probe = probe(uri(2));
+		PendingPing probe = createPing(uri(2));
 		assertThat(this.probes.findByData(probe.data().withAnsweredAt(7))).isSameAs(probe);
 	}
 
 	@Test
 	void ackForAnotherTargetIsNotMatched() {
-		Probe probe = probe(uri(2));
+		PendingPing probe = createPing(uri(2));
 		assertThat(this.probes.findByData(ProbeData.of(uri(1), uri(3), probe.data().sentAt()))).isNull();
 	}
 
 	@Test
 	void ackWithAnotherTimestampIsNotMatched() {
-		Probe probe = probe(uri(2));
+		PendingPing probe = createPing(uri(2));
 		assertThat(this.probes.findByData(ProbeData.of(uri(1), uri(2), probe.data().sentAt() + 1))).isNull();
 	}
 
 	@Test
 	void ackWithoutATimestampIsNotMatched() {
-		probe(uri(2));
+		createPing(uri(2));
 		ProbeData data = new ProbeData(uri(1), uri(2), ProbeData.UNKNOWN, ProbeData.UNKNOWN, Map.of());
 		assertThat(this.probes.findByData(data)).isNull();
 	}
 
 	@Test
 	void timeoutIsCanceledWhenTheProbeEnds() {
-		Probe probe = this.probes.create(Probe.Reason.EXPEDITED, uri(2), (over, result) -> this.results.add(result));
-		probe.start();
+		Probe probe = startProbe(Probe.Trigger.EXPEDITED);
 		assertThat(this.results).isEmpty();
 		answer(probe);
 		this.environment.time().advance(Duration.ofSeconds(5));
@@ -86,22 +85,22 @@ class InflightProbesTests {
 
 	@Test
 	void simultaneousProbesHaveDistinctTimestamps() {
-		Probe one = probe(uri(2));
-		Probe other = probe(uri(2));
+		PendingPing one = createPing(uri(2));
+		PendingPing other = createPing(uri(2));
 		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
 	}
 
 	@Test
 	void timestampsGrowWhenTheWallClockIsSetBack() {
-		Probe one = probe(uri(2));
+		PendingPing one = createPing(uri(2));
 		this.environment.setClockAhead(Duration.ofHours(-1));
-		Probe other = probe(uri(2));
+		PendingPing other = createPing(uri(2));
 		assertThat(other.data().sentAt()).isGreaterThan(one.data().sentAt());
 	}
 
 	@Test
 	void theElapsedTimeDoesNotDependOnTheWallClock() {
-		Probe probe = probe(uri(2));
+		PendingPing probe = createPing(uri(2));
 		this.environment.setClockAhead(Duration.ofHours(-1));
 		this.environment.time().advance(Duration.ofMillis(7));
 		answer(probe);
@@ -110,15 +109,15 @@ class InflightProbesTests {
 
 	@Test
 	void anAnswerCountsOnce() {
-		Probe probe = probe(uri(2));
+		PendingPing probe = requestPing(uri(2));
 		answer(probe);
-		probe.close();
+		this.probes.close(probe);
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.DIRECT);
 	}
 
 	@Test
 	void ackAfterAnIndirectProbeRequestCountsAsIndirect() {
-		Probe probe = probe(uri(2));
+		Probe probe = this.probes.createProbe(Probe.Trigger.PERIODIC, uri(2));
 		probe.indirect().addProber(uri(3), false, 0);
 		answer(probe);
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.INDIRECT);
@@ -126,15 +125,15 @@ class InflightProbesTests {
 
 	@Test
 	void finishedProbeIsRemoved() {
-		Probe probe = probe(uri(2));
-		probe.close();
+		PendingPing probe = createPing(uri(2));
+		this.probes.close(probe);
 		assertThat(this.probes.findByData(probe.data())).isNull();
 	}
 
 	@Test
 	void shortAckIsMatchedBySequenceNumber() {
-		Probe probe = probe(uri(2));
-		int number = probe.assignSequence();
+		PendingPing probe = createPing(uri(2));
+		int number = this.probes.assignSequence(probe);
 		assertThat(this.probes.findBySequence(number)).isSameAs(probe);
 		assertThat(this.probes.findBySequence((number + 1) % 65536)).isNull();
 		assertThat(this.probes.findBySequence(number + (1L << 32))).isNull();
@@ -144,30 +143,30 @@ class InflightProbesTests {
 
 	@Test
 	void sequenceNumbersWrapAroundAndSkipInflightProbes() {
-		Probe first = probe(uri(2));
-		int inFlight = first.assignSequence();
+		PendingPing first = createPing(uri(2));
+		int inFlight = this.probes.assignSequence(first);
 		Set<Integer> numbers = new HashSet<>();
 		for (int i = 0; i < 65535; i++) {
-			Probe probe = probe(uri(2));
-			numbers.add(probe.assignSequence());
+			PendingPing probe = createPing(uri(2));
+			numbers.add(this.probes.assignSequence(probe));
 			answer(probe);
 		}
 		assertThat(numbers).hasSize(65535).doesNotContain(inFlight).allMatch((number) -> number >= 0 && number < 65536);
-		assertThat(probe(uri(2)).assignSequence()).isNotEqualTo(inFlight);
+		assertThat(this.probes.assignSequence(createPing(uri(2)))).isNotEqualTo(inFlight);
 	}
 
 	@Test
 	void abandoningEndsAllProbes() {
-		probe(uri(2));
-		probe(uri(3));
+		createPing(uri(2));
+		createPing(uri(3));
 		this.probes.cancelAll();
 		assertThat(this.results).containsExactly(new ProbeResult.NoResponse(), new ProbeResult.NoResponse());
 	}
 
 	@Test
 	void sendFailureReportsItsReason() {
-		Probe probe = probe(uri(2));
-		probe.onSendResult(SendResult.UNRESOLVABLE);
+		createPing(uri(2));
+		this.protocol.undeliverable(uri(2), SendResult.UNRESOLVABLE);
 		assertThat(this.results).containsExactly(new ProbeResult.NotSent("the host name does not resolve"));
 	}
 
@@ -182,33 +181,46 @@ class InflightProbesTests {
 		for (MemberStatus status : MemberStatus.values()) {
 			MemberUri member = uri(number++);
 			this.protocol.remember(List.of(rumor(member, status, 1)));
-			probe(member).close();
+			this.probes.close(requestPing(member));
 			dead = (status == MemberStatus.DEAD) ? member : dead;
 		}
 		assertThat(this.environment.counts().probed()).containsExactly(ProbeOutcome.FAILED, ProbeOutcome.FAILED);
-		answer(probe(dead));
+		answer(requestPing(dead));
 		assertThat(this.environment.counts().probed()).hasSize(3).endsWith(ProbeOutcome.DIRECT);
 	}
 
 	@ParameterizedTest
-	@EnumSource(Probe.Reason.class)
-	void reasonDeterminesIndirectProbingAndEachProbeEndsOnce(Probe.Reason reason) {
+	@EnumSource(Probe.Trigger.class)
+	void eachProbeAsksIndirectProbersAndEndsOnce(Probe.Trigger trigger) {
 		this.protocol.remember(List.of(SwimTestData.alive(2), SwimTestData.alive(3)));
-		Probe probe = this.probes.create(reason, uri(2), (over, result) -> this.results.add(result));
-		probe.withRumor(rumor(uri(2), MemberStatus.DEAD, 1)).start();
+		Probe probe = startProbe(trigger);
 		this.environment.time().advance(this.protocol.options().protocolPeriod());
-		assertThat(probe.indirect().count()).isEqualTo(reason.suspectsOnFailure() ? 1 : 0);
-		assertThat(probe.isCompleted()).as("ends by itself").isEqualTo(reason != Probe.Reason.PERIODIC);
-		probe.timeOut();
+		assertThat(probe.indirect().count()).isEqualTo(1);
+		assertThat(probe.isCompleted()).as("ends by itself").isEqualTo(trigger != Probe.Trigger.PERIODIC);
+		this.probes.timeOut(probe);
 		answer(probe);
 		assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
 	}
 
-	private Probe probe(MemberUri target) {
-		return this.probes.create(Probe.Reason.REQUESTED, target, (probe, result) -> this.results.add(result));
+	private Probe startProbe(Probe.Trigger trigger) {
+		Probe probe = this.probes.createProbe(trigger, uri(2), rumor(uri(2), MemberStatus.DEAD, 1), null);
+		probe.whenEnded(this.results::add);
+		ProtocolFixture.detectorOf(this.protocol).ping(probe);
+		return probe;
 	}
 
-	private void answer(Probe probe) {
+	private PendingPing createPing(MemberUri target) {
+		PendingPing ping = this.probes.createPing(target, MembershipOptions.REFERENCE.ackTimeout(), false);
+		ping.whenEnded(this.results::add);
+		return ping;
+	}
+
+	private PendingPing requestPing(MemberUri target) {
+		ProtocolFixture.pingerOf(this.protocol).ping(target, this.results::add);
+		return this.probes.pendingFor(target).get(0);
+	}
+
+	private void answer(PendingPing probe) {
 		this.protocol.inbox().receive(new Message.Ack(probe.target(), probe.data(), List.of()));
 	}
 

@@ -30,7 +30,8 @@ class ProbeRoutingTests {
 	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
 	private final ProbeRouting paths = this.fixture.context.newProbeRouting(
-			this.fixture.context.newPiggybackSender(this.fixture.context.newDissemination()), this.fixture.refusals);
+			this.fixture.context.newPiggybackSender(this.fixture.context.newDissemination()),
+			this.fixture.crashEvidence);
 
 	@BeforeEach
 	void addMembers() {

@@ -1,4 +1,4 @@
-package io.membership.swim.probe;
+package io.membership.swim.state;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +20,8 @@ import static io.membership.swim.SwimTestData.EVIDENCE;
 import static io.membership.swim.VirtualSwimCluster.uri;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link IcmpRefusalFilter}. */
-class IcmpRefusalFilterTests {
+/** Tests for {@link CrashEvidence}. */
+class CrashEvidenceTests {
 
 	private static final MembershipOptions OPTIONS = MembershipOptions.DEFAULTS;
 
@@ -30,11 +30,11 @@ class IcmpRefusalFilterTests {
 	private static final MemberUri TARGET = uri(2);
 
 	@RegisterExtension
-	final CapturedLog log = new CapturedLog(IcmpRefusalFilter.class).atLevel(Level.INFO);
+	final CapturedLog log = new CapturedLog(CrashEvidence.class).atLevel(Level.INFO);
 
 	private final FailureDetectorFixture fixture = new FailureDetectorFixture();
 
-	private final IcmpRefusalFilter refusals = this.fixture.refusals;
+	private final CrashEvidence crashEvidence = this.fixture.crashEvidence;
 
 	@BeforeEach
 	void addMembers() {
@@ -43,61 +43,61 @@ class IcmpRefusalFilterTests {
 
 	@Test
 	void aRefusalIsEvidenceByDefault() {
-		assertThat(this.refusals.record(TARGET)).isTrue();
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isTrue();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isTrue();
 	}
 
 	@Test
 	void aRefusalIsIgnoredWhileTheLifelineIsIntact() {
 		this.fixture.openLifeline(TARGET);
-		assertThat(this.refusals.record(TARGET)).isFalse();
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isFalse();
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isFalse();
 		this.fixture.breakLifeline(TARGET);
-		assertThat(this.refusals.record(TARGET)).isTrue();
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isTrue();
 	}
 
 	@Test
 	void aRefusalIsIgnoredIfTheMemberLastAnsweredIndirectly() {
 		answerIndirectly(TARGET);
-		assertThat(this.refusals.record(TARGET)).isFalse();
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void refusalsDoNotShortenTheSuspicionOfAMemberThatOnlyTcpReaches() {
 		this.fixture.environment.reachOnlyByTcp(TARGET);
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
-		assertThat(this.refusals.mayShortenSuspicion(uri(3))).isTrue();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isFalse();
+		assertThat(this.crashEvidence.mayShortenSuspicion(uri(3))).isTrue();
 	}
 
 	@Test
 	void aRefusalIsRecentForOneAckTimeout() {
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
-		this.refusals.record(TARGET);
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isFalse();
+		this.crashEvidence.recordRefusal(TARGET);
 		this.fixture.advance(OPTIONS.ackTimeout().minus(NANOSECOND));
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isTrue();
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isTrue();
 		this.fixture.advance(NANOSECOND);
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void anAckOutdatesARefusal() {
-		this.refusals.record(TARGET);
-		this.refusals.onAck(TARGET);
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
+		this.crashEvidence.recordRefusal(TARGET);
+		this.crashEvidence.onAck(TARGET);
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void aRefusalDoesNotApplyToTheNextIncarnation() {
-		this.refusals.record(TARGET);
+		this.crashEvidence.recordRefusal(TARGET);
 		this.fixture.set(TARGET, MemberStatus.ALIVE, 2);
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	@Test
 	void aRefusalDoesNotApplyToARemovedMember() {
-		this.refusals.record(TARGET);
+		this.crashEvidence.recordRefusal(TARGET);
 		this.fixture.table.remove(TARGET, EVIDENCE);
-		assertThat(this.refusals.hasRecentRefusal(TARGET)).isFalse();
+		assertThat(this.crashEvidence.hasRecentRefusal(TARGET)).isFalse();
 	}
 
 	/**
@@ -106,42 +106,42 @@ class IcmpRefusalFilterTests {
 	 */
 	@Test
 	void refusalsByThreeHostsSuggestALocalFault() {
-		assertThat(this.refusals.record(uri(3))).isTrue();
-		assertThat(this.refusals.record(uri(4))).isTrue();
-		assertThat(this.refusals.record(uri(5))).isFalse();
-		assertThat(this.refusals.hasRecentRefusal(uri(3))).isFalse();
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		assertThat(this.crashEvidence.recordRefusal(uri(3))).isTrue();
+		assertThat(this.crashEvidence.recordRefusal(uri(4))).isTrue();
+		assertThat(this.crashEvidence.recordRefusal(uri(5))).isFalse();
+		assertThat(this.crashEvidence.hasRecentRefusal(uri(3))).isFalse();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isFalse();
 	}
 
 	@Test
 	void refusalsByManyMembersOnTwoHostsRemainEvidence() {
-		assertThat(List.of(TARGET, uri(2, 1), uri(2, 2), uri(3))).allMatch(this.refusals::record);
+		assertThat(List.of(TARGET, uri(2, 1), uri(2, 2), uri(3))).allMatch(this.crashEvidence::recordRefusal);
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "1, false", "0, true" })
 	void refusalsAddUpForOneSuspectTimeout(int nanosEarlier, boolean isEvidence) {
-		this.refusals.record(uri(3));
-		this.refusals.record(uri(4));
+		this.crashEvidence.recordRefusal(uri(3));
+		this.crashEvidence.recordRefusal(uri(4));
 		this.fixture.advance(OPTIONS.suspectTimeout().minusNanos(nanosEarlier));
-		assertThat(this.refusals.record(TARGET)).isEqualTo(isEvidence);
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isEqualTo(isEvidence);
 	}
 
 	@Test
 	void expectedRefusalsDoNotSuggestALocalFault() {
 		this.fixture.set(uri(3), MemberStatus.DEAD, 1);
 		answerIndirectly(uri(4));
-		List.of(uri(3), uri(4), uri(99), uri(5)).forEach(this.refusals::record);
-		assertThat(this.refusals.record(TARGET)).isTrue();
+		List.of(uri(3), uri(4), uri(99), uri(5)).forEach(this.crashEvidence::recordRefusal);
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isTrue();
 	}
 
 	@Test
 	void threeBrokenLifelinesSuggestALocalFault() {
 		breakLifelines(3, 4, 4);
-		assertThat(this.refusals.record(TARGET)).isTrue();
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isTrue();
 		breakLifelines(5);
-		assertThat(this.refusals.record(TARGET)).isFalse();
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isFalse();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isFalse();
 	}
 
 	@ParameterizedTest
@@ -150,7 +150,7 @@ class IcmpRefusalFilterTests {
 		breakLifelines(3, 4);
 		this.fixture.advance(OPTIONS.protocolPeriod().minusNanos(nanosEarlier));
 		breakLifelines(5);
-		assertThat(this.refusals.record(TARGET)).isEqualTo(isEvidence);
+		assertThat(this.crashEvidence.recordRefusal(TARGET)).isEqualTo(isEvidence);
 	}
 
 	@Test
@@ -159,9 +159,9 @@ class IcmpRefusalFilterTests {
 		this.fixture.advance(OPTIONS.protocolPeriod());
 		breakLifelines(3, 4, 5);
 		this.fixture.advance(OPTIONS.suspectTimeout().minus(NANOSECOND));
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isFalse();
 		this.fixture.advance(NANOSECOND);
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isTrue();
 	}
 
 	@Test
@@ -173,17 +173,17 @@ class IcmpRefusalFilterTests {
 	@Test
 	void whereLifelinesWorkOnlyABrokenOneShortensTheSuspicion() {
 		this.fixture.table.updateMeasurements(TARGET, Capability.LIFELINES.bit());
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isTrue();
 		this.fixture.openLifeline(uri(3));
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isFalse();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isFalse();
 		this.fixture.table.updateFlags(TARGET, (notes) -> notes.setLifelineBroken(true));
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isTrue();
 	}
 
 	@Test
 	void aMemberWithoutLifelinesNeedsNoBrokenOne() {
 		this.fixture.openLifeline(uri(3));
-		assertThat(this.refusals.mayShortenSuspicion(TARGET)).isTrue();
+		assertThat(this.crashEvidence.mayShortenSuspicion(TARGET)).isTrue();
 	}
 
 	private void answerIndirectly(MemberUri member) {
@@ -192,7 +192,7 @@ class IcmpRefusalFilterTests {
 
 	private void breakLifelines(int... hosts) {
 		for (int host : hosts) {
-			this.refusals.lifelineBroke(uri(host));
+			this.crashEvidence.lifelineBroke(uri(host));
 		}
 	}
 
