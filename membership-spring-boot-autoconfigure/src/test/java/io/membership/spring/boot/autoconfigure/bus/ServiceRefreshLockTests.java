@@ -2,8 +2,10 @@ package io.membership.spring.boot.autoconfigure.bus;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.membership.Member;
@@ -20,8 +22,10 @@ import org.springframework.context.support.StaticApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
 class ServiceRefreshLockTests {
@@ -40,6 +44,8 @@ class ServiceRefreshLockTests {
 	private final ApplicationContext context = new StaticApplicationContext();
 
 	private final AtomicLong now = new AtomicLong();
+
+	private final Queue<Runnable> delayedTasks = new ArrayDeque<>();
 
 	@Test
 	void acquireGivesUpAfterTheTimeout() {
@@ -65,6 +71,20 @@ class ServiceRefreshLockTests {
 		verify(this.transport).tryPublish(ServiceRefreshLock.EVENT, GRANT);
 	}
 
+	@Test
+	void holderPublishesRenewalsUntilItReleasesTheLock() throws Exception {
+		ServiceRefreshLock lock = lockOf(ARBITER);
+		String token = lock.acquire(Duration.ofMinutes(1));
+		clearInvocations(this.transport);
+
+		this.delayedTasks.remove().run();
+		this.delayedTasks.remove().run();
+		lock.release(token, false);
+		this.delayedTasks.remove().run();
+
+		verify(this.transport, times(2)).tryPublish(ServiceRefreshLock.EVENT, List.of(1L, "held", "bus:orders", token));
+	}
+
 	private void requestAfterRefreshOf(ApplicationContext refreshed) {
 		ServiceRefreshLock lock = lockOf(ARBITER);
 		this.now.addAndGet(Duration.ofMinutes(1).toNanos());
@@ -80,8 +100,7 @@ class ServiceRefreshLockTests {
 		given(this.transport.node()).willReturn(node);
 		given(this.transport.eventName()).willReturn("bus");
 		return new ServiceRefreshLock(this.transport, "orders:1", this.context,
-				() -> this.now.addAndGet(TICK.toNanos()), (delay) -> (task) -> {
-				});
+				() -> this.now.addAndGet(TICK.toNanos()), (delay) -> this.delayedTasks::add);
 	}
 
 	private static Member instance(String uri) {
