@@ -40,11 +40,18 @@ public final class KeyRotationCoordinator {
 
 	private final RotationClient client;
 
+	private final Sleeper sleeper;
+
 	private final AbsentMemberCheck absentMemberCheck = new AbsentMemberCheck(AbsentMemberCheck::connect);
 
 	public KeyRotationCoordinator(Membership membership) {
+		this(membership, Thread::sleep);
+	}
+
+	KeyRotationCoordinator(Membership membership, Sleeper sleeper) {
 		this.membership = membership;
 		this.client = new RotationClient(membership);
+		this.sleeper = sleeper;
 	}
 
 	public Map<MemberUri, RotationReply> install(String key, String fingerprint) {
@@ -194,14 +201,14 @@ public final class KeyRotationCoordinator {
 	}
 
 	/** Waits until no member has switched keys within the removal delay. */
-	private static void awaitDataInTransit(RotationReply ownStatus, Map<MemberUri, RotationReply> statuses) {
+	private void awaitDataInTransit(RotationReply ownStatus, Map<MemberUri, RotationReply> statuses) {
 		Duration longest = statuses.values()
 			.stream()
 			.map(RotationReply::removalDelay)
 			.max(Comparator.naturalOrder())
 			.orElse(Duration.ZERO);
 		try {
-			Thread.sleep(Math.min(Math.max(longest.toMillis(), ownStatus.removalDelay().toMillis()),
+			this.sleeper.sleep(Math.min(Math.max(longest.toMillis(), ownStatus.removalDelay().toMillis()),
 					KeyRotationResponder.REMOVAL_DELAY.toMillis()));
 		}
 		catch (InterruptedException ex) {
@@ -243,6 +250,14 @@ public final class KeyRotationCoordinator {
 		liveMembers().forEach((member) -> results.putIfAbsent(member,
 				RotationReply.failed("The member joined during the call, and was not asked. Repeat the call.")));
 		return results;
+	}
+
+	/** Blocks the current thread. */
+	@FunctionalInterface
+	interface Sleeper {
+
+		void sleep(long millis) throws InterruptedException;
+
 	}
 
 }
