@@ -30,14 +30,41 @@ import org.jspecify.annotations.Nullable;
  * }
  * </pre>
  * <p>
+ * The methods by task:
+ * <ul>
+ * <li>Read the member list: {@link #members()}, {@link #member(MemberUri)},
+ * {@link #myself()}, {@link #iterator()}, {@link #subscribe}</li>
+ * <li>Publish metadata: {@link #setPayload(String, Object)},
+ * {@link #setPayload(Map)}</li>
+ * <li>Send events and messages: {@link #publish}, {@link #checkPublishable},
+ * {@link #addPublishedEventListener}, {@link #removePublishedEventListener},
+ * {@link #messages()}</li>
+ * <li>Elect leaders and shard keys: {@link #ownership}, {@link #owner},
+ * {@link #workNames()}</li>
+ * <li>Start and stop: {@link #builder()}, {@link #start()}, {@link #awaitJoinAttempt},
+ * {@link #announceLeave()}, {@link #awaitListeners}, {@link #leave()}, {@link #close()},
+ * {@link #rejoin()}, {@link #crash()}</li>
+ * <li>Add, probe and remove members: {@link #addMember(MemberUri)}, {@link #broadcast},
+ * {@link #probeUri(MemberUri)}, {@link #doubt}, {@link #markLeft(MemberUri)},
+ * {@link #removeMember(MemberUri)}</li>
+ * <li>Change settings: {@link #options()}, {@link #updateOptions}, {@link #reinit},
+ * {@link #setAllowedMembers}, {@link #setAllowedNetworks}</li>
+ * <li>Manage encryption: {@link #isEncrypted()}, {@link #encryption()},
+ * {@link #setEncryption}, {@link #updateEncryption}, {@link #encryptionKey()},
+ * {@link #setEncryptionKey}, {@link #keyFingerprints()}, {@link #ciphers()}</li>
+ * <li>Diagnose: {@link #state()}, {@link #agreement()}, {@link #compareWith},
+ * {@link #reachedByTcp()}, {@link #boundTcpPort()}, {@link #strangers()}</li>
+ * </ul>
+ * <p>
  * A node can be started and stopped any number of times. While it is stopped, calls to
  * {@link #setPayload(Map)}, {@link #addMember}, {@link #setAllowedMembers},
  * {@link #updateOptions}, {@link #setEncryption}, {@link #reinit} and {@link #subscribe}
  * take effect at the next start. The member list of a stopped node contains only the node
  * itself, with the status {@link MemberStatus#LEFT}.
  * <p>
- * Thread-safe. Queries never wait for the protocol thread. Other methods wait for the
- * protocol thread, which never blocks. Listeners may call any method.
+ * Thread-safe. Reading the member list never waits. Changes and some diagnostic queries,
+ * such as {@link #agreement()}, wait for the protocol thread, which never blocks.
+ * Listeners may call any method.
  */
 public interface Membership extends Iterable<Member>, AutoCloseable {
 
