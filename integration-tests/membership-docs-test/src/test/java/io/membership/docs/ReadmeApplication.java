@@ -67,8 +67,30 @@ final class ReadmeApplication implements AutoCloseable {
 			}
 			""";
 
-	private static final String UNUSED = "membership-docs-test|h2|HikariCP|spring-(cloud|integration|security)-[a-z-]+"
-			+ "|spring-(boot-)?(cache|jdbc|messaging|persistence|security|sql|transaction|tx|websocket)";
+	/** Enables what the README names for its opening class, and calls the eviction. */
+	private static final String FEATURES = """
+			package com.example.demo;
+
+			@org.springframework.context.annotation.Configuration
+			@org.springframework.cache.annotation.EnableCaching
+			@org.springframework.scheduling.annotation.EnableScheduling
+			class Features {
+				@org.springframework.context.annotation.Bean
+				org.springframework.boot.ApplicationRunner evict(Inventory inventory,
+						org.springframework.cache.CacheManager caches) {
+					return (arguments) -> {
+						caches.getCache("prices").put("tea", 400);
+						inventory.changePrice("tea");
+						System.out.println("Cached price: " + caches.getCache("prices").get("tea"));
+					};
+				}
+			}
+			""";
+
+	private static final String UNUSED = "membership-docs-test|spring-(cloud|integration|security)-[a-z-]+"
+			+ "|spring-(boot-)?(messaging|security|websocket)";
+
+	private static final String JDBC_AND_CACHE = "h2|HikariCP|spring-(boot-)?(cache|jdbc|persistence|sql|transaction|tx)";
 
 	private static final String TEST_STARTER = "membership-(spring-boot-(starter-)?)?test";
 
@@ -76,15 +98,33 @@ final class ReadmeApplication implements AutoCloseable {
 
 	private final Path directory;
 
+	private String omittedArtifacts = UNUSED + "|" + JDBC_AND_CACHE;
+
 	ReadmeApplication(Path directory) throws IOException {
 		this.directory = directory;
 		Files.writeString(directory.resolve("application.properties"), block("properties"));
-		Path application = Files.writeString(directory.resolve("Shop.java"), APPLICATION);
-		Path listener = Files.writeString(directory.resolve("MemberLogger.java"), block("java"));
-		Path test = Files.writeString(directory.resolve("ShopTests.java"), TEST);
-		assertThat(ToolProvider.getSystemJavaCompiler()
-			.run(null, null, null, "-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-cp",
-					classPathWithout(UNUSED), application.toString(), listener.toString(), test.toString()))
+		compile(Map.of("Shop", APPLICATION, "MemberLogger", block("java", "class MemberLogger"), "ShopTests", TEST));
+	}
+
+	/** Adds the README's opening class, with the dependencies and properties it needs. */
+	void addOpeningClass() throws IOException {
+		this.omittedArtifacts = UNUSED;
+		List<String> properties = List.of("membership.exclusive.initialize-schema=always",
+				"membership.cache.evict=prices");
+		assertThat(DocumentationFiles.read(PAGE)).contains(properties);
+		Files.writeString(this.directory.resolve("application.properties"),
+				block("properties") + "\n" + String.join("\n", properties));
+		compile(Map.of("Inventory", block("java"), "Features", FEATURES));
+	}
+
+	private void compile(Map<String, String> sources) throws IOException {
+		List<String> arguments = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d",
+				this.directory.toString(), "-cp", classPathWithout(this.omittedArtifacts)));
+		for (Map.Entry<String, String> source : sources.entrySet()) {
+			arguments.add(
+					Files.writeString(this.directory.resolve(source.getKey() + ".java"), source.getValue()).toString());
+		}
+		assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
 			.as("exit code of javac")
 			.isZero();
 	}
@@ -94,10 +134,10 @@ final class ReadmeApplication implements AutoCloseable {
 		return block(language, "");
 	}
 
-	static String block(String language, String start) {
+	static String block(String language, String excerpt) {
 		return MarkdownCodeBlock.parseAll(PAGE, DocumentationFiles.read(PAGE))
 			.stream()
-			.filter((block) -> block.language().equals(language) && block.text().startsWith(start))
+			.filter((block) -> block.language().equals(language) && block.text().contains(excerpt))
 			.findFirst()
 			.orElseThrow()
 			.text();
@@ -125,7 +165,7 @@ final class ReadmeApplication implements AutoCloseable {
 		builder.environment().putAll(variables);
 		builder.environment()
 			.put("CLASSPATH", this.directory + File.pathSeparator
-					+ classPathWithout(testStarter ? UNUSED : UNUSED + "|" + TEST_STARTER));
+					+ classPathWithout(this.omittedArtifacts + (testStarter ? "" : "|" + TEST_STARTER)));
 		Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
 		this.processes.add(process);
 		return new Instance(process, log);

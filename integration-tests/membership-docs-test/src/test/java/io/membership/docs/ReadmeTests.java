@@ -28,10 +28,11 @@ class ReadmeTests {
 	private static final String ADVERTISED_URI = "(?<=advertised=)\\S+(?= )";
 
 	@Test
-	void firstScreenHasTheDashboardAndTheTwoCommands() {
-		assertThat(String.join("\n", DocumentationFiles.read(ReadmeApplication.PAGE).lines().limit(25).toList()))
-			.containsSubsequence("sample-shop.png", "spring-boot:run\n```", "```sh\nmvn -B -ntp verify\n```",
-					"## Quick start");
+	void openingHasTheClassTheDashboardAndTheTwoCommands() {
+		assertThat(String.join("\n", DocumentationFiles.read(ReadmeApplication.PAGE).lines().limit(55).toList()))
+			.containsSubsequence("SWIM", "Tarantool", "/actuator/membership", "/actuator/prometheus", "@EventListener",
+					"@Exclusive", "@CacheEvict", "sample-shop.png", "spring-boot:run\n```",
+					"```sh\nmvn -B -ntp verify\n```", "## Quick start");
 	}
 
 	@Test
@@ -45,8 +46,24 @@ class ReadmeTests {
 
 	@Test
 	void applicationCompiles(@TempDir Path directory) throws IOException {
-		new ReadmeApplication(directory).close();
+		try (ReadmeApplication application = new ReadmeApplication(directory)) {
+			application.addOpeningClass();
+		}
 		assertThat(directory.resolve("com/example/demo/MemberLogger.class")).exists();
+		assertThat(directory.resolve("com/example/demo/Inventory.class")).exists();
+	}
+
+	@Test
+	@Tag("slow")
+	void openingClassListensRunsItsJobAndEvicts(@TempDir Path directory) throws IOException {
+		try (ReadmeApplication application = new ReadmeApplication(directory)) {
+			application.addOpeningClass();
+			Instance instance = application.start(KEY, "");
+			instance.awaitOutput("(?m)^MemberStatusChangedEvent");
+			instance.awaitOutput("Acquired an exclusive lock: lock=restock");
+			instance.awaitOutput("Restocking");
+			instance.awaitOutput("Cached price: null");
+		}
 	}
 
 	@Test
