@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds broken links between Markdown documents.
@@ -16,6 +17,8 @@ final class MarkdownLinkChecker {
 	private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
 
 	private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+
+	private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
 	private MarkdownLinkChecker() {
 	}
@@ -39,16 +42,17 @@ final class MarkdownLinkChecker {
 				&& (!link.contains("#") || anchors(target).contains(link.substring(link.indexOf('#') + 1)));
 	}
 
-	/** Returns the anchors that GitHub generates for the document's headings. */
+	/** Returns the explicit anchors, and those that GitHub generates for headings. */
 	private static List<String> anchors(Path file) {
 		String document = Pattern.compile("```.*?```", Pattern.DOTALL)
 			.matcher(DocumentationFiles.read(file))
 			.replaceAll("");
-		return HEADING.matcher(document)
+		Stream<String> generated = HEADING.matcher(document)
 			.results()
 			.map((heading) -> heading.group(1).replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1"))
-			.map((heading) -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-'))
-			.toList();
+			.map((heading) -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-'));
+		Stream<String> explicit = EXPLICIT_ANCHOR.matcher(document).results().map((anchor) -> anchor.group(1));
+		return Stream.concat(generated, explicit).toList();
 	}
 
 }

@@ -32,6 +32,13 @@ class ReleasedLinksTests {
 		assertThat(exists("runbooks.md#" + anchor)).isTrue();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "release-2", "release-3", "release-4", "release-5", "release-6", "release-7", "release-8",
+			"while-older-members-run", "add-the-tcp-port-to-a-kubernetes-service" })
+	void releasedAnchorOfTheUpgradePageExists(String anchor) {
+		assertThat(exists("upgrading.md#" + anchor)).isTrue();
+	}
+
 	private static boolean exists(String link) {
 		return MarkdownLinkChecker.targetExists(DocumentationFiles.ROOT.resolve("README.md"), "docs/" + link);
 	}
