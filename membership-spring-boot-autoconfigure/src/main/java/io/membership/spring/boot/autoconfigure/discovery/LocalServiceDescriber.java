@@ -113,6 +113,17 @@ final class LocalServiceDescriber {
 		return (port > 0) ? port : null;
 	}
 
+	/**
+	 * Returns the embedded web server's {@code server.address}, or {@code null} if there
+	 * is none or if {@code membership.discovery.host} is set. A sidecar or a port mapping
+	 * can make any configured host right.
+	 */
+	@Nullable String expectedHost() {
+		Environment web = serverEnvironment();
+		return (web.containsProperty("local.server.port") && !StringUtils.hasText(this.properties.getHost()))
+				? web.getProperty("server.address") : null;
+	}
+
 	/** Returns the service ID, with the same default as Spring Cloud. */
 	String serviceId() {
 		String serviceId = text("service-id", this.properties.getServiceId(), "spring.application.name");

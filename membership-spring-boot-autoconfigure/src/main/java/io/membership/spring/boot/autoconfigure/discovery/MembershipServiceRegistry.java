@@ -55,6 +55,10 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	/** The host that was last checked for use in URLs, so that each host warns once. */
 	private @Nullable String checkedHost;
 
+	private @Nullable String checkedServiceId;
+
+	private boolean warnedAboutServerAddress;
+
 	private Runnable withdrawalListener = () -> {
 	};
 
@@ -167,6 +171,37 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 		setCallable(description.isCallableByAnyProtocol());
 		warnIfPodNameIsPublished(description);
 		warnIfHttpClientsRejectHost(description);
+		warnIfHttpClientsRejectServiceId(description);
+		warnIfServerListensElsewhere(description);
+	}
+
+	private void warnIfHttpClientsRejectServiceId(ServiceDescription description) {
+		String serviceId = description.service();
+		if (description.port() == null || serviceId.equals(this.checkedServiceId)) {
+			return;
+		}
+		this.checkedServiceId = serviceId;
+		if (!isValidInUrl(serviceId)) {
+			logger.warn("The service ID cannot be the host of a URL, so load-balanced HTTP clients cannot call it: "
+					+ "service={}. Set 'membership.discovery.service-id' or 'spring.application.name' to a name "
+					+ "with only letters, digits and hyphens, such as 'order-service'.", serviceId);
+		}
+	}
+
+	private void warnIfServerListensElsewhere(ServiceDescription description) {
+		if (this.warnedAboutServerAddress || description.port() == null || !this.callable) {
+			return;
+		}
+		String address = this.describer.expectedHost();
+		String host = description.application(this.membership.myself().uri()).host();
+		if (address != null && ServerAddressMatcher.excludes(address.strip(), host)) {
+			this.warnedAboutServerAddress = true;
+			logger.warn(
+					"The web server does not listen on the address that discovery publishes, so calls to it can "
+							+ "fail: server.address={} published={}. Remove 'server.address', or set "
+							+ "'membership.discovery.host' to the address at which callers reach the server.",
+					address, host);
+		}
 	}
 
 	private void warnIfPodNameIsPublished(ServiceDescription description) {
@@ -203,7 +238,7 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	 */
 	private static boolean isValidInUrl(String host) {
 		try {
-			return new URI("http", host, null, null).getHost() != null;
+			return host.equals(new URI("http", host, null, null).getHost());
 		}
 		catch (URISyntaxException ex) {
 			return false;

@@ -939,7 +939,7 @@
 		}
 		const member = members.get(owner);
 		return (member && isActive(member)) ? [serviceOf(member), owner, owner === self && '(this node)'].filter(Boolean).join(' ')
-			: 'No owner. There is no candidate, or a failover is in progress.';
+			: 'No owner. This is not an @OwnerOnly job, it has no candidate, or it is failing over.';
 	}
 
 	function drawCounts(list) {

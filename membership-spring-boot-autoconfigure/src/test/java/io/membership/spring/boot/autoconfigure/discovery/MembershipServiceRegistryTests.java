@@ -9,6 +9,7 @@ import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.Servi
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
@@ -50,6 +51,56 @@ class MembershipServiceRegistryTests {
 		this.registry.register(this.registration);
 		assertThat(payload()).isEqualTo(Map.of("s", "orders", "p", 8080L, "a", 0L));
 		assertThat(status()).isEqualTo("REFUSING_TRAFFIC");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "127.0.0.1,127.0.0.2,,1", "localhost,192.0.2.1,,1", "127.0.0.1,127.0.0.2,127.0.0.2,0",
+			"0.0.0.0,127.0.0.2,,0", "::,127.0.0.2,,0", "localhost,127.0.0.1,,0", "::1,localhost,,0",
+			"127.0.0.2,127.0.0.2,,0", "127.0.0.1,web.example.com,,0" })
+	void warnsOnceIfTheServerListensElsewhere(String address, String advertised, String host, int warnings,
+			CapturedOutput output) {
+		this.environment.setProperty("server.address", address);
+		this.properties.setHost(host);
+		Membership node = Membership.builder().advertise(advertised, 3301).build();
+		MembershipServiceRegistry other = new MembershipServiceRegistry(node, this.describer);
+		other.register(null);
+		other.setReady(true);
+		other.republish();
+		assertLogged(output, "server.address=" + address + " published=" + advertised, warnings);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "order_service,1", "Order Service,1", "shop/orders,1", "Order-Service,0", "shop.orders,0" })
+	void warnsOnceIfTheServiceIdCannotBeAHost(String serviceId, int warnings, CapturedOutput output) {
+		this.properties.setServiceId(serviceId);
+		this.registry.register(this.registration);
+		this.registry.republish();
+		assertLogged(output, "cannot be the host of a URL", warnings);
+	}
+
+	@Test
+	void warnsOnceIfTheApplicationOverwritesTheDescription(CapturedOutput output) {
+		this.registry.register(this.registration);
+		this.registry.deregister(this.registration);
+		this.registry.register(this.registration);
+		assertLogged(output, "key=discovery", 0);
+		// A method reference, because a caller in this package counts as the feature.
+		Map.of("discovery", "mine").forEach(this.membership::setPayload);
+		assertLogged(output, "key=discovery", 1);
+		this.registry.republish();
+		assertLogged(output, "key=discovery", 1);
+	}
+
+	@Test
+	void warnsIfTheDescriptionOverwritesAnEntryOfTheApplication(CapturedOutput output) {
+		Membership node = Membership.builder().advertise("localhost", 3301).payload("discovery", "mine").build();
+		assertLogged(output, "key=discovery", 0);
+		new MembershipServiceRegistry(node, this.describer).register(null);
+		assertLogged(output, "key=discovery", 1);
+	}
+
+	private static void assertLogged(CapturedOutput output, String text, int times) {
+		assertThat(output.getAll().lines().filter((line) -> line.contains(text))).hasSize(times);
 	}
 
 	@Test
