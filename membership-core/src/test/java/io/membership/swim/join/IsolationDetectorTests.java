@@ -88,14 +88,24 @@ class IsolationDetectorTests {
 	}
 
 	@Test
-	void warningSaysThatTheOnlySeedIsAnotherAddressOfThisNode() {
+	void nodeWhoseOnlySeedIsAnotherOfItsAddressesIsNotIsolated() {
 		VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS).begin();
 		node.environment().listenAt(VirtualSwimCluster.uri(2));
 		node.protocol().join(List.of(VirtualSwimCluster.uri(2)), 0);
+		this.cluster.advance(Duration.ofMinutes(2));
+		assertThat(this.log.messages()).isEmpty();
+		assertThat(isUnanswered(node)).isFalse();
+	}
+
+	@Test
+	void firstOfSeveralSeedsIsToldThatSilenceIsExpected() {
+		VirtualNode node = this.cluster.node(1, MembershipOptions.DEFAULTS).begin();
+		node.environment().listenAt(VirtualSwimCluster.uri(2));
+		node.protocol().join(List.of(VirtualSwimCluster.uri(2), VirtualSwimCluster.uri(3)), 0);
 		this.cluster.advance(Duration.ofSeconds(15));
 		assertThat(this.log.messages()).singleElement()
 			.asString()
-			.contains("the node itself: [" + VirtualSwimCluster.uri(2) + "]", "Set membership.seeds");
+			.contains(": [" + VirtualSwimCluster.uri(3) + "]", "This is expected on the first node");
 	}
 
 	@Test
