@@ -76,6 +76,13 @@ final class NonRefreshablePropertyMonitor {
 		Binder binder = Binder.get(this.environment);
 		Map<String, Object> values = new TreeMap<>();
 		PROPERTIES.forEach((name, type) -> binder.bind(name, type).ifBound((value) -> values.put(name, value)));
+		// An empty YAML group counts as not set
+		for (Object value : values.values()) {
+			if (value instanceof Map<?, ?> entries) {
+				entries.values().removeIf(""::equals);
+			}
+		}
+		values.values().removeIf(Map.of()::equals);
 		return values;
 	}
 

@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.membership.EncryptionKey;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -63,7 +62,7 @@ public final class IgnoredKeyCheck {
 		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
 		if (isMisplaced(isVariable ? name.replace('_', '.') : name)) {
 			// MEMBERSHIP_CARD_ENCRYPTION_KEY also sets membership.card.encryption-key
-			requireNoKey(name, source.getProperty(name), environment, isVariable && NAME.matcher(name).lookingAt());
+			requireNoKey(name, name, source, environment, isVariable && NAME.matcher(name).lookingAt());
 		}
 		Matcher match = NAME.matcher(name);
 		if (!match.lookingAt()) {
@@ -77,8 +76,7 @@ public final class IgnoredKeyCheck {
 		boolean isAmbiguous = MAY_MEAN_KEY.matcher(letters).matches();
 		if (isAmbiguous || MEANS_KEY.matcher(letters).matches()
 				|| String.valueOf(names.findSimilarProperty(lowerCase, isVariable)).startsWith(KEY)) {
-			requireNoKey(match.group(1), source.getProperty(name), environment,
-					isAmbiguous && !isBesideEmptyGroup(source));
+			requireNoKey(match.group(1), name, source, environment, isAmbiguous && !isBesideEmptyGroup(source));
 		}
 	}
 
@@ -91,11 +89,12 @@ public final class IgnoredKeyCheck {
 		return MISPLACED.matcher(name).matches() && !name.regionMatches(true, 0, KEY, 0, KEY.length());
 	}
 
-	private static void requireNoKey(String name, @Nullable Object value, ConfigurableEnvironment environment,
-			boolean isAmbiguous) {
-		String text = environment.resolvePlaceholders(Objects.toString(value, ""));
-		if (isAmbiguous ? text.startsWith(EncryptionKey.BASE64) : !text.isBlank()) {
-			throw failure(name);
+	private static void requireNoKey(String shownName, String name, PropertySource<?> source,
+			ConfigurableEnvironment environment, boolean isAmbiguous) {
+		String text = environment.resolvePlaceholders(Objects.toString(source.getProperty(name), ""));
+		boolean isKey = isAmbiguous ? text.startsWith(EncryptionKey.BASE64) : !text.isBlank();
+		if (isKey && !PlaceholderReferences.isRead(name, source, environment.getPropertySources())) {
+			throw failure(shownName);
 		}
 	}
 

@@ -44,15 +44,16 @@ final class MisplacedPropertyChecker {
 		for (PropertySource<?> source : environment.getPropertySources()) {
 			if (source instanceof EnumerablePropertySource<?> enumerable) {
 				for (String name : enumerable.getPropertyNames()) {
-					check(name, source);
+					check(name, source, environment);
 				}
 			}
 		}
 	}
 
-	private static void check(String name, PropertySource<?> source) {
+	private static void check(String name, PropertySource<?> source, ConfigurableEnvironment environment) {
 		Matcher misplaced = MISPLACED.matcher(name);
-		if (misplaced.lookingAt() && !KUBERNETES_VARIABLE.matcher(name + "=" + source.getProperty(name)).matches()) {
+		if (misplaced.lookingAt() && !KUBERNETES_VARIABLE.matcher(name + "=" + source.getProperty(name)).matches()
+				&& !PlaceholderReferences.isRead(name, source, environment.getPropertySources())) {
 			logger.warn(
 					"Property '{}' ({}) is ignored. Membership properties must start with 'membership', "
 							+ "without 'spring' in front. Rename it to '{}'.",

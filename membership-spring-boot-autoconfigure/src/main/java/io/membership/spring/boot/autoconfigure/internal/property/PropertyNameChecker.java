@@ -165,7 +165,7 @@ public final class PropertyNameChecker {
 					&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
 				for (String name : enumerable.getPropertyNames()) {
 					String remedy = remedy(name, source);
-					if (remedy != null) {
+					if (remedy != null && !PlaceholderReferences.isRead(name, source, sources)) {
 						warnings.add("Property '" + withoutValue(name) + "' is unknown and is ignored. " + remedy);
 					}
 				}
@@ -191,7 +191,8 @@ public final class PropertyNameChecker {
 			return null;
 		}
 		if (isKnown(lowerCase, isVariable)) {
-			return ServicePropertyNames.remedy(lowerCase, isVariable, this.known);
+			String remedy = ServicePropertyNames.remedy(lowerCase, isVariable, this.known);
+			return (remedy == null || ObjectUtils.isEmpty(source.getProperty(name))) ? null : remedy;
 		}
 		for (KnownProperty group : this.groups) {
 			if (group.matches(lowerCase, isVariable)) {

@@ -34,6 +34,7 @@ import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConverterNotFoundException;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 
 /**
  * A {@link BindHandler} that normalizes and checks the values of this library's
@@ -122,7 +123,26 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 		if (context.getDepth() == 0) {
 			this.isOwnedByLibrary |= ClassUtils.getPackageName(target.getType().toClass()).startsWith(PACKAGE);
 		}
-		return super.onStart(name, target, context);
+		// For an empty value, Spring Boot would create a new instance of the group
+		boolean ignoresValue = isOwnedByLibrary(name) && isGroup(target) && hasEmptyValue(name, context);
+		return super.onStart(name,
+				ignoresValue ? target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY) : target,
+				context);
+	}
+
+	private static boolean isGroup(Bindable<?> target) {
+		Class<?> type = target.getType().toClass();
+		return type.getName().startsWith(PACKAGE) && !type.isEnum();
+	}
+
+	private static boolean hasEmptyValue(ConfigurationPropertyName name, BindContext context) {
+		for (ConfigurationPropertySource source : context.getSources()) {
+			ConfigurationProperty property = source.getConfigurationProperty(name);
+			if (property != null) {
+				return ObjectUtils.isEmpty(property.getValue());
+			}
+		}
+		return false;
 	}
 
 	private boolean isOwnedByLibrary(ConfigurationPropertyName name) {
@@ -132,21 +152,8 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 	@Override
 	public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 			Object result) {
-		if (isOwnedByLibrary(name) && ENCRYPTION.equals(name) && isEmptyGroup(target, result)) {
-			throw new InvalidMembershipPropertyException(name.toString(), null,
-					"It is empty, so the key may be indented too little",
-					"Set 'membership.encryption.key', and indent 'key' below 'encryption' in YAML. Or remove the "
-							+ "empty group.");
-		}
 		return super.onSuccess(name, target, context,
 				isOwnedByLibrary(name) ? normalize(name, context, result) : result);
-	}
-
-	/**
-	 * For an empty value, Spring Boot creates a new instance, which it then cannot set.
-	 */
-	private static boolean isEmptyGroup(Bindable<?> target, Object result) {
-		return target.getValue() != null && !result.equals(target.getValue().get());
 	}
 
 	private Object normalize(ConfigurationPropertyName name, BindContext context, Object result) {

@@ -47,9 +47,9 @@ final class UnknownPropertyLogger {
 			Pattern pattern = (source instanceof SystemEnvironmentPropertySource) ? VARIABLE : PROPERTY;
 			Stream.of(source.getPropertyNames())
 				.filter((name) -> pattern.matcher(name).matches() && this.isUnknown.test(name, source))
+				.filter((name) -> !PlaceholderReferences.isRead(name, source, sources))
 				.forEach(names::add);
 		}
-		enumerable.forEach((source) -> removeReferenced(names, source));
 		if (!names.isEmpty()) {
 			logger.info(
 					"The membership starter does not know these properties, and ignores them: {}. Unless the "
@@ -58,16 +58,6 @@ final class UnknownPropertyLogger {
 						.map((name) -> INDEX.matcher(PropertyNameChecker.withoutValue(name)).replaceAll(""))
 						.distinct()
 						.collect(Collectors.joining(", ")));
-		}
-	}
-
-	/** A property has an effect if the placeholder of another one refers to it. */
-	private static void removeReferenced(Set<String> names, EnumerablePropertySource<?> source) {
-		for (String other : names.isEmpty() ? new String[0] : source.getPropertyNames()) {
-			if (source.getProperty(other) instanceof CharSequence text) {
-				String value = text.toString();
-				names.removeIf((name) -> value.contains("${" + name + "}") || value.contains("${" + name + ":"));
-			}
 		}
 	}
 

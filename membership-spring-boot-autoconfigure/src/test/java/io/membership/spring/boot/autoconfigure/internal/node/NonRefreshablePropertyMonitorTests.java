@@ -12,9 +12,13 @@ import java.util.stream.Stream;
 import com.jayway.jsonpath.JsonPath;
 import io.membership.spring.boot.autoconfigure.MembershipProtocolProperties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -57,6 +61,19 @@ class NonRefreshablePropertyMonitorTests {
 					Map.of("MEMBERSHIP_PORT_3301_UDP_PROTO", "udp")));
 
 		assertThatNoException().isThrownBy(() -> new NonRefreshablePropertyMonitor(environment).warnIfChanged());
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void emptyGroupIsNoChange(CapturedOutput output) {
+		MockEnvironment environment = new MockEnvironment();
+		NonRefreshablePropertyMonitor monitor = new NonRefreshablePropertyMonitor(environment);
+		environment.setProperty("membership.discovery.services", "");
+		monitor.warnIfChanged();
+		environment.setProperty("membership.discovery.services.orders.affinity", "");
+		monitor.warnIfChanged();
+
+		assertThat(output).doesNotContain("only after a restart");
 	}
 
 	private static boolean isRefreshable(String name) {

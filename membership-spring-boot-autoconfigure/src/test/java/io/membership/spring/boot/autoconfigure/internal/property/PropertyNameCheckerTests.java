@@ -95,6 +95,19 @@ class PropertyNameCheckerTests {
 		assertThat(output).isEmpty();
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "MEMBERSHIP_BIND_PORT, ${MEMBERSHIP_BIND_PORT}", "MEMBERSHIP_BIND_PORT, ${membership.bind-port:1}",
+			"MEMBERSHIP_RACK, ${a:${membership.rack}}", "SPRING_MEMBERSHIP_PORT, ${SPRING_MEMBERSHIP_PORT}",
+			"MEMBERSHIP_SECRET_KEY, ${MEMBERSHIP_SECRET_KEY}" })
+	void variableThatAPlaceholderReadsIsNotReported(String variable, String value, CapturedOutput output) {
+		MockEnvironment environment = new MockEnvironment().withProperty("shop.setting", value);
+		environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("env", Map.of(variable, "1")));
+		CHECKER.check(environment);
+		MisplacedPropertyChecker.check(environment);
+		IgnoredKeyCheck.check(environment);
+		assertThat(output).isEmpty();
+	}
+
 	private static Set<String> warnings(String name) {
 		return CHECKER.check(List.of(new MapPropertySource("file", Map.of(name, "a"))));
 	}
