@@ -15,6 +15,7 @@ import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.MembershipEvent;
+import io.membership.Ownership;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.internal.LibraryBuild;
@@ -88,6 +89,9 @@ final class DashboardStateSerializer {
 			.with("rtt", millis(member.roundTripTime()))
 			.with("via", member.via())
 			.with("since", (since != null) ? since.toEpochMilli() : null);
+		if (member.payload().containsKey(Ownership.PAYLOAD_KEY)) {
+			json.with("offersJobs", true);
+		}
 		ServiceDescription service = ServiceDescription.of(member);
 		if (service == null) {
 			return json;

@@ -196,6 +196,9 @@
 			orderDirty = orderDirty || !known || known.zone !== member.zone || serviceOf(known) !== serviceOf(member);
 			members.set(member.uri, Object.assign(known || {}, NO_SERVICE, member));
 			dirty.add(member.uri);
+			if (member.offersJobs) {
+				$('lookup').hidden = false;
+			}
 		}
 		for (const uri of update.removed || []) {
 			const known = members.get(uri);

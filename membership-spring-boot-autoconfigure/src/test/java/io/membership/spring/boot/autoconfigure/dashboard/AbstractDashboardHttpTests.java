@@ -131,6 +131,7 @@ abstract class AbstractDashboardHttpTests {
 		JsonNode state = MAPPER.readTree(response.body());
 		assertThat(state.get("self").asString()).isEqualTo(StubCluster.SELF.toString());
 		assertThat(state.get("members").size()).isGreaterThanOrEqualTo(5);
+		assertThat(state.get("members").toString()).containsOnlyOnce("\"offersJobs\":true");
 		assertThat(state.get("members").toString()).contains("\"zone\":\"eu-2\"", "\"service\":\"payments\"",
 				"\"actuator\":\"http://node-2.example.com:8080/actuator\"");
 		assertThat(state.get("changes").get(0).get("evidence").get("cause").asString()).isNotEmpty();

@@ -134,6 +134,7 @@ class DashboardBrowserTests {
 			plain.add(StubCluster.SELF, Map.of(), null);
 			this.browser.driver().get(DashboardApplication.url(other) + "/membership");
 			awaitColumns("status", "uri", "since");
+			assertThat(displayed("#lookup")).as("the lookup of owners without a job").isEmpty();
 			plain.add(StubCluster.uri(2), Map.of("zone", "eu-1"), Duration.ofMillis(1));
 			awaitColumns("status", "uri", "zone", "since", "rtt");
 			plain.grow(3);

@@ -23,6 +23,7 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.MembershipState;
+import io.membership.Ownership;
 import io.membership.Stranger;
 import io.membership.Subscription;
 import io.membership.ViewDifference;
@@ -62,7 +63,8 @@ final class StubCluster implements AutoCloseable {
 	private volatile boolean encrypted = true;
 
 	StubCluster() {
-		add(SELF, Map.of("zone", "eu-1", "discovery", service(1)), Duration.ofNanos(90_000));
+		add(SELF, Map.of("zone", "eu-1", "discovery", service(1), Ownership.PAYLOAD_KEY, List.of()),
+				Duration.ofNanos(90_000));
 		given(this.membership.myself()).willAnswer((call) -> this.members.get(SELF));
 		given(this.membership.members()).willAnswer((call) -> Map.copyOf(this.members));
 		given(this.membership.member(any(MemberUri.class)))
