@@ -33,6 +33,15 @@ public final class LocalEvictions {
 	 * event loop.
 	 */
 	void repeat(List<CacheChange> changes, boolean isCommitted, boolean isReactive) {
+		evictInOrder(stepsOf(changes, isCommitted, isReactive));
+	}
+
+	/** Works like {@link #repeat}, but defers each removal that may block. */
+	void repeatWithoutWaiting(List<CacheChange> changes, boolean isCommitted) {
+		this.evictor.evictInOrder(stepsOf(changes, isCommitted, false), (name) -> true);
+	}
+
+	private List<Step> stepsOf(List<CacheChange> changes, boolean isCommitted, boolean isReactive) {
 		Map<CacheChange, CacheChange> latest = new HashMap<>();
 		changes.forEach((change) -> latest.put(change.asEviction(), change));
 		List<Step> steps = new ArrayList<>();
@@ -50,7 +59,7 @@ public final class LocalEvictions {
 					? new Step(rejectLoads, step.entries(), tracker.hasRunLoader(), step.only(), step.removal())
 					: step);
 		}
-		evictInOrder(steps);
+		return steps;
 	}
 
 	/**

@@ -7,11 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheOperationInvoker.ThrowableWrapper;
 
 /**
  * Loads values without the cache, while an outdated load blocks their entry. Concurrent
@@ -23,6 +25,21 @@ final class UncachedLoads {
 	private final Map<List<Object>, FutureTask<?>> running = new ConcurrentHashMap<>();
 
 	private final Map<List<Object>, CompletableFuture<?>> futures = new ConcurrentHashMap<>();
+
+	private volatile boolean mayChangeKeys;
+
+	/** Records that a loaded value was not found under its key in the native cache. */
+	void onKeyNotFound() {
+		this.mayChangeKeys = true;
+	}
+
+	/**
+	 * Returns whether a decorator may add a tenant to each key. The readers of one native
+	 * cache must then not share a load.
+	 */
+	boolean mayChangeKeys() {
+		return this.mayChangeKeys;
+	}
 
 	/**
 	 * Loads a value.
@@ -52,11 +69,21 @@ final class UncachedLoads {
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
 	<T> CompletableFuture<T> retrieve(CacheEntry entry, long evictionVersion, Supplier<CompletableFuture<T>> loader) {
 		List<Object> id = List.of(entry, evictionVersion);
-		CompletableFuture<Boolean> start = new CompletableFuture<>();
-		CompletableFuture<?> load = this.futures.computeIfAbsent(id,
-				(missing) -> start.thenCompose((started) -> loader.get())
-					.whenComplete((value, failure) -> this.futures.remove(id)));
-		start.complete(true);
+		CompletableFuture<CompletableFuture<T>> start = new CompletableFuture<>();
+		CompletableFuture<?> load = start.thenCompose(Function.identity())
+			.whenComplete((value, failure) -> this.futures.remove(id));
+		CompletableFuture<?> earlier = this.futures.putIfAbsent(id, load);
+		if (earlier != null) {
+			return (CompletableFuture<T>) earlier.copy();
+		}
+		try {
+			start.complete(loader.get());
+		}
+		catch (RuntimeException | Error ex) {
+			// Spring unwraps only what this method throws
+			start.completeExceptionally((ex instanceof ThrowableWrapper wrapper) ? wrapper.getOriginal() : ex);
+			throw ex;
+		}
 		return (CompletableFuture<T>) load.copy();
 	}
 

@@ -26,6 +26,19 @@ class CacheInspectorTests {
 	}
 
 	@Test
+	void entryIsFoundBehindADecoratorThatChangesKeys() {
+		Cache prefixing = new CaffeineCache("prices", Caffeine.newBuilder().build()) {
+			@Override
+			public ValueWrapper get(Object key) {
+				return super.get("north/" + key);
+			}
+		};
+		prefixing.put("north/1", "old");
+		assertThat(CacheInspector.hasEntry(prefixing, 1)).isTrue();
+		assertThat(CacheInspector.hasEntry(prefixing, 2)).isFalse();
+	}
+
+	@Test
 	void otherProviderListsNoKeys() {
 		assertThat(CacheInspector.keysOf(new NoOpCache("prices"))).isNull();
 	}
