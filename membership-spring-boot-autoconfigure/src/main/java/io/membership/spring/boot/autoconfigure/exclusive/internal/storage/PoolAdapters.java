@@ -54,8 +54,12 @@ public final class PoolAdapters {
 
 	private static final Call TOMCAT_CONNECTION = new Call(TOMCAT_DISCARD.type(), "getConnection");
 
-	private static final Call DBCP_FACTORY = new Call("org.apache.commons.dbcp2.BasicDataSource",
-			"createConnectionFactory");
+	private static final Call DBCP_POOL = new Call("org.apache.commons.dbcp2.BasicDataSource", "getConnectionPool");
+
+	private static final Call DBCP_ENTRIES = new Call("org.apache.commons.pool2.impl.GenericObjectPool", "getFactory");
+
+	private static final Call DBCP_FACTORY = new Call("org.apache.commons.dbcp2.PoolableConnectionFactory",
+			"getConnectionFactory");
 
 	private static final Call DBCP_CONNECT = new Call("org.apache.commons.dbcp2.ConnectionFactory", "createConnection");
 
@@ -82,8 +86,8 @@ public final class PoolAdapters {
 			handle.getEntry().registerHint(hints, loader);
 			handle.mark().registerHint(hints, loader);
 		}
-		List.of(TOMCAT_DISCARD, TOMCAT_POOL, TOMCAT_CREATE, TOMCAT_CONNECT, TOMCAT_CONNECTION, DBCP_FACTORY,
-				DBCP_CONNECT, C3P0_SOURCE, C3P0_DRIVER, AGROAL_FLUSH_MODE, AGROAL_FLUSH)
+		List.of(TOMCAT_DISCARD, TOMCAT_POOL, TOMCAT_CREATE, TOMCAT_CONNECT, TOMCAT_CONNECTION, DBCP_POOL, DBCP_ENTRIES,
+				DBCP_FACTORY, DBCP_CONNECT, C3P0_SOURCE, C3P0_DRIVER, AGROAL_FLUSH_MODE, AGROAL_FLUSH)
 			.forEach((call) -> call.registerHint(hints, loader));
 		hints.registerTypeIfPresent(loader, H2_CONNECTION);
 		hints.registerTypeIfPresent(loader, C3P0_POOL);
@@ -119,7 +123,7 @@ public final class PoolAdapters {
 	}
 
 	static boolean canLogIn(DataSource pool) {
-		return findPool(pool, TOMCAT_POOL.type()) != null || findPool(pool, DBCP_FACTORY.type()) != null
+		return findPool(pool, TOMCAT_POOL.type()) != null || findPool(pool, DBCP_POOL.type()) != null
 				|| findPool(pool, C3P0_POOL) != null;
 	}
 
@@ -136,8 +140,11 @@ public final class PoolAdapters {
 			if (c3p0 != null && C3P0_DRIVER.invoke(C3P0_SOURCE.invoke(c3p0)) instanceof DataSource driver) {
 				return driver.getConnection();
 			}
-			Object dbcp = findPool(pool, DBCP_FACTORY.type());
-			return (dbcp != null) ? (Connection) DBCP_CONNECT.invoke(DBCP_FACTORY.invoke(dbcp)) : null;
+			// Creating a factory would overwrite the password that the running one uses
+			Object dbcp = findPool(pool, DBCP_POOL.type());
+			Object started = (dbcp != null) ? DBCP_POOL.invoke(dbcp) : null;
+			return (started != null)
+					? (Connection) DBCP_CONNECT.invoke(DBCP_FACTORY.invoke(DBCP_ENTRIES.invoke(started))) : null;
 		}
 		catch (ReflectiveOperationException ex) {
 			if (ex.getCause() instanceof SQLException cause) {

@@ -106,12 +106,23 @@ class ReadOnlyPeriodTests {
 		assertThat(this.failure).isNull();
 	}
 
-	@Test
-	void switchoverReplacesOneConnectionWithEachHeartbeat() {
+	@ParameterizedTest
+	@ValueSource(strings = { "25006", "53100" })
+	void switchoverReplacesOneConnectionWithEachHeartbeat(String state) {
+		refuseWrites(state, 0);
 		heartbeats(5);
 		this.address.setTargetDataSource(new StubDriver("MariaDB"));
 		heartbeats(3);
 		assertThat(this.failure).isNull();
+	}
+
+	@Test
+	void fullPoolGivesUpOneConnectionAtALimitOfConnections() {
+		this.server.onConnect(() -> {
+			throw new SQLException("too many connections for role", "53300");
+		});
+		heartbeats(20);
+		assertThat(this.pool.getHikariPoolMXBean().getTotalConnections()).isOne();
 	}
 
 	private void refuseWrites(String state, int code) {

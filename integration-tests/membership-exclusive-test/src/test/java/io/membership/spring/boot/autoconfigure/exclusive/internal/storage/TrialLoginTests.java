@@ -5,6 +5,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 
+import org.apache.commons.dbcp2.BasicDataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,6 +33,23 @@ class TrialLoginTests {
 		}
 		finally {
 			pool.shutdown().close();
+		}
+	}
+
+	@Test
+	void loginKeepsThePasswordThatWasGivenToARunningDbcpPool() throws SQLException {
+		try (BasicDataSource pool = new BasicDataSource()) {
+			pool.setUrl("jdbc:h2:mem:rotated");
+			pool.setUsername("shop");
+			pool.setPassword("old");
+			try (Connection first = pool.getConnection(); Statement statement = first.createStatement()) {
+				statement.execute("SET PASSWORD 'new'");
+				pool.addConnectionProperty("password", "new");
+				try (Connection trial = Objects.requireNonNull(new PoolBypass(pool, null, null).logIn());
+						Connection second = pool.getConnection()) {
+					assertThat(trial.isValid(1) && second.isValid(1)).isTrue();
+				}
+			}
 		}
 	}
 
