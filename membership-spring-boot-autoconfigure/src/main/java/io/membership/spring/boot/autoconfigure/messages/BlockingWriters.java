@@ -128,9 +128,9 @@ final class BlockingWriters {
 		synchronized (this) {
 			this.isCheckScheduled = false;
 			this.checks++;
-			this.blocked = (int) this.running.values()
+			this.blocked = (int) this.running.entrySet()
 				.stream()
-				.filter((turn) -> hasLasted(turn, CHECKS_UNTIL_BLOCKED))
+				.filter((each) -> isBlocked(each.getKey(), each.getValue()))
 				.count();
 			if (this.waiting.isEmpty()) {
 				return;
@@ -143,6 +143,12 @@ final class BlockingWriters {
 			client.evict();
 			interrupt(client);
 		}
+	}
+
+	/** A runnable thread more likely waits for a processor than in native code. */
+	private boolean isBlocked(Thread thread, Turn turn) {
+		return hasLasted(turn, CHECKS_UNTIL_BLOCKED)
+				&& (thread.getState() != Thread.State.RUNNABLE || hasLasted(turn, CHECKS_UNTIL_EVICTION));
 	}
 
 	private List<Client> findClientsToEvict() {

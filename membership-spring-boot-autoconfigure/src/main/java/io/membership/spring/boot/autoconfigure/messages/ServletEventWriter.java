@@ -42,6 +42,8 @@ final class ServletEventWriter {
 
 	private final boolean isWrapped;
 
+	private final boolean isCompressedByFilter;
+
 	private final ServletWriteLoop loop;
 
 	private boolean hasListener;
@@ -53,12 +55,19 @@ final class ServletEventWriter {
 
 	private boolean needsResponseFlush;
 
-	ServletEventWriter(HttpServletResponse response) throws IOException {
+	ServletEventWriter(HttpServletResponse response, boolean isCompressedByFilter) throws IOException {
+		this.isCompressedByFilter = isCompressedByFilter;
 		this.response = response;
 		this.output = response.getOutputStream();
 		this.wrappers = new OutputWrappers(response, this.output);
 		this.isWrapped = !this.wrappers.isEmpty();
 		this.loop = new ServletWriteLoop(this.output, this::isReady);
+	}
+
+	/** Must be asked before the commit, at which the server adds its own encoding. */
+	static boolean isCompressedByFilter(HttpServletResponse response) {
+		String encoding = response.getHeader(HttpHeaders.CONTENT_ENCODING);
+		return encoding != null && !encoding.matches("(?i)identity|none|utf-8|");
 	}
 
 	/**
@@ -89,8 +98,7 @@ final class ServletEventWriter {
 	 * listener.
 	 */
 	private boolean wrappersMaySupportListener() {
-		return !this.wrappers.splitsWrites() && !this.response.containsHeader(HttpHeaders.CONTENT_ENCODING)
-				&& this.output.isReady();
+		return !this.wrappers.splitsWrites() && !this.isCompressedByFilter && this.output.isReady();
 	}
 
 	/** Any thread may call this method. */

@@ -32,6 +32,9 @@ final class StreamBuffer<T> {
 	/** Whether the subscriber has taken all items since the reserve was last granted. */
 	private boolean hasCaughtUp;
 
+	/** The bytes that the subscriber has taken since then. */
+	private long takenBytes;
+
 	StreamBuffer(long maxBytes) {
 		this.maxBytes = maxBytes;
 	}
@@ -58,6 +61,7 @@ final class StreamBuffer<T> {
 		}
 		this.reserve = RESERVE_BYTES;
 		this.hasCaughtUp = false;
+		this.takenBytes = 0;
 		return true;
 	}
 
@@ -67,10 +71,15 @@ final class StreamBuffer<T> {
 		return trim();
 	}
 
-	/** Returns whether the reserve holds a later burst than it was granted for. */
+	/**
+	 * Returns whether the reserve holds a later burst than it was granted for, or one
+	 * that the subscriber takes quickly and without a loss.
+	 */
 	synchronized boolean renewReserve() {
-		boolean isRenewed = this.hasCaughtUp && this.bytes > this.maxBytes;
+		boolean isFast = this.takenBytes >= this.maxBytes && !this.isBehind;
+		boolean isRenewed = (this.hasCaughtUp || isFast) && this.bytes > this.maxBytes;
 		this.hasCaughtUp = false;
+		this.takenBytes = 0;
 		return isRenewed;
 	}
 
@@ -91,7 +100,11 @@ final class StreamBuffer<T> {
 			this.startsWithGap = false;
 			return new StreamItem.Gap<>();
 		}
-		return this.items.isEmpty() ? null : removeFirst();
+		if (this.items.isEmpty()) {
+			return null;
+		}
+		this.takenBytes += cost(this.items.getFirst());
+		return removeFirst();
 	}
 
 	synchronized boolean isEmpty() {

@@ -1,9 +1,12 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +42,24 @@ class BlockingWritersTests {
 	void slowestClientIsClosedAtTheBound() {
 		List<StalledClient> clients = Stream.generate(() -> start(10)).limit(MAX_THREADS + 1).toList();
 		assertThat(clients).filteredOn(StalledClient::isClosed).containsExactly(clients.get(0));
+	}
+
+	@Test
+	void turnsThatOnlyNeedAProcessorGetFurtherThreadsLate() {
+		AtomicInteger started = new AtomicInteger();
+		for (int i = 0; i < 5; i++) {
+			this.writers.execute(new StalledClient(), () -> {
+				started.incrementAndGet();
+				while (this.end.getCount() > 0) {
+					Thread.onSpinWait();
+				}
+			});
+		}
+		await().until(() -> started.get() == 4);
+		IntStream.range(0, 9).forEach((check) -> this.timer.remove().run());
+		await().during(Duration.ofMillis(100)).until(() -> started.get() == 4);
+		this.timer.remove().run();
+		await().until(() -> started.get() == 5);
 	}
 
 	private StalledClient start(int checks) {

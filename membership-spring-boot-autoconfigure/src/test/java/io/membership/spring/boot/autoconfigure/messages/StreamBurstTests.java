@@ -66,6 +66,17 @@ class StreamBurstTests {
 	}
 
 	@Test
+	void longBurstKeepsTheReserveWhileTheSubscriberTakesABufferInEachPeriod() {
+		beginBurst();
+		IntStream.range(0, 5).forEach((i) -> this.buffer.add(MESSAGE));
+		this.buffer.poll();
+		this.buffer.poll();
+		assertThat(this.buffer.renewReserve()).isTrue();
+		this.buffer.poll();
+		assertThat(this.buffer.renewReserve()).isFalse();
+	}
+
+	@Test
 	void reserveIsBounded() {
 		beginBurst();
 		assertThat(IntStream.range(0, 17_000).map((i) -> this.buffer.add(MESSAGE)).sum()).isPositive();

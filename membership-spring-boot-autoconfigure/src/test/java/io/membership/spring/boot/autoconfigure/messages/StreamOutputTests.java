@@ -68,7 +68,8 @@ class StreamOutputTests {
 		ApplicationContext server = start(Mvc.class, WebApplicationType.SERVLET);
 		for (Style style : Style.values()) {
 			assertThat(writingThread(server, HTTP_1_1, style)).as(style.name())
-				.isEqualTo((style == Style.DELEGATING) ? "membership-message-streams" : BLOCKING);
+				.isEqualTo((style == Style.DELEGATING || style == Style.IDENTITY_ENCODED) ? "membership-message-streams"
+						: BLOCKING);
 		}
 		assertThat(writingThread(server, HTTP_2, Style.DELEGATING)).isEqualTo(BLOCKING);
 	}
@@ -95,7 +96,7 @@ class StreamOutputTests {
 		HttpServletResponseWrapper wrapper = mock();
 		given(wrapper.getOutputStream()).willReturn(output);
 		given(wrapper.getResponse()).willReturn(response);
-		ServletEventWriter writer = new ServletEventWriter(wrapper);
+		ServletEventWriter writer = new ServletEventWriter(wrapper, false);
 		writer.attach(mock(), mock());
 		Queue<StreamItem<?>> items = new ArrayDeque<>(List.of(new StreamItem.Heartbeat<>()));
 		writer.write(items::poll);
@@ -128,7 +129,7 @@ class StreamOutputTests {
 	enum Style {
 
 		DELEGATING, NEVER_READY, IGNORES_LISTENER, CALLS_LISTENER, REFUSES_LISTENER, READINESS_THROWS, SINGLE_BYTES,
-		ENCODED
+		ENCODED, IDENTITY_ENCODED
 
 	}
 
@@ -151,8 +152,8 @@ class StreamOutputTests {
 			ServletOutputStream target = response.getOutputStream();
 			this.output = (style == Style.SINGLE_BYTES) ? new ByteOutput(target, style, writer)
 					: new Output(target, style, writer);
-			if (style == Style.ENCODED) {
-				response.setHeader("Content-Encoding", "identity");
+			if (style == Style.ENCODED || style == Style.IDENTITY_ENCODED) {
+				response.setHeader("Content-Encoding", (style == Style.ENCODED) ? "gzip" : "identity");
 			}
 		}
 
