@@ -14,6 +14,8 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.ProbeResult;
 import io.membership.spring.boot.test.NeighboursApplication.Neighbours;
+import io.membership.test.Latency;
+import io.membership.test.Link;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -76,6 +78,21 @@ class TestMeshTests {
 		this.mesh.partition("b:3301");
 		healed.heal();
 		peer.leave();
+		assertThat(this.mesh.status(peer.uri())).isEqualTo(MemberStatus.LEFT);
+	}
+
+	@Test
+	void peerCanLeaveAfterASlowNetworkWasHealedDirectly(@Autowired VirtualNetwork healed) {
+		TestPeer peer = this.mesh.addPeer("b:3301");
+		this.mesh.partition("b:3301");
+		healed.heal();
+		healed.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(150))));
+		try {
+			peer.leave();
+		}
+		finally {
+			healed.links(Link.LAN);
+		}
 		assertThat(this.mesh.status(peer.uri())).isEqualTo(MemberStatus.LEFT);
 	}
 
