@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.membership.Member;
 import io.membership.Messages;
 import io.membership.Ownership;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +35,14 @@ final class PayloadConflictDetector {
 
 	private final Set<String> reportedKeys = ConcurrentHashMap.newKeySet();
 
-	/** Records a change. The caller must be {@code setPayload}. */
-	void onChange(String key, @Nullable Object value) {
+	/**
+	 * Records a change. The caller must be {@code setPayload}.
+	 * @param before this member before the change, because an application may write back
+	 * a copy of the whole payload
+	 */
+	void onChange(String key, @Nullable Object value, Member before) {
 		String writer = WRITERS.get(key);
-		if (writer == null) {
+		if (writer == null || (value != null && value.equals(before.payload().get(key)))) {
 			return;
 		}
 		String caller = callerOfSetPayload();

@@ -57,7 +57,8 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 
 	private @Nullable String checkedServiceId;
 
-	private boolean warnedAboutServerAddress;
+	/** A refresh can change the property, but does not move the server. */
+	private boolean hasCheckedServerAddress;
 
 	private Runnable withdrawalListener = () -> {
 	};
@@ -189,13 +190,13 @@ public final class MembershipServiceRegistry implements ServiceRegistry<Membersh
 	}
 
 	private void warnIfServerListensElsewhere(ServiceDescription description) {
-		if (this.warnedAboutServerAddress || description.port() == null || !this.callable) {
+		if (this.hasCheckedServerAddress || description.port() == null || !this.callable) {
 			return;
 		}
+		this.hasCheckedServerAddress = true;
 		String address = this.describer.expectedHost();
 		String host = description.application(this.membership.myself().uri()).host();
 		if (address != null && ServerAddressMatcher.excludes(address.strip(), host)) {
-			this.warnedAboutServerAddress = true;
 			logger.warn(
 					"The web server does not listen on the address that discovery publishes, so calls to it can "
 							+ "fail: server.address={} published={}. Remove 'server.address', or set "

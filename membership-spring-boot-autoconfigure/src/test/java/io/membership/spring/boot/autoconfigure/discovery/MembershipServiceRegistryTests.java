@@ -92,6 +92,23 @@ class MembershipServiceRegistryTests {
 	}
 
 	@Test
+	void applicationMayWriteBackTheUnchangedDescription(CapturedOutput output) {
+		this.registry.register(this.registration);
+		this.membership.myself().payload().forEach(this.membership::setPayload);
+		assertLogged(output, "key=discovery", 0);
+	}
+
+	@Test
+	void serverAddressIsNotReadAgainAfterARefresh() {
+		this.registry.register(this.registration);
+		this.registry.setReady(true);
+		this.environment.setProperty("server.address", "${unresolvable}");
+		this.registry.setStatus(this.registration, "OUT_OF_SERVICE");
+		this.registry.setStatus(this.registration, "UP");
+		assertThat(status()).isEqualTo("UP");
+	}
+
+	@Test
 	void warnsIfTheDescriptionOverwritesAnEntryOfTheApplication(CapturedOutput output) {
 		Membership node = Membership.builder().advertise("localhost", 3301).payload("discovery", "mine").build();
 		assertLogged(output, "key=discovery", 0);

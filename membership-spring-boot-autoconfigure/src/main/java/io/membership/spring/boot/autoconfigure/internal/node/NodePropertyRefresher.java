@@ -4,10 +4,12 @@ import io.membership.Encryption;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.property.IgnoredKeyCheck;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -60,9 +62,19 @@ public final class NodePropertyRefresher {
 				MembershipProperties.class, MembershipProperties::getPayload, this.applied.payload());
 		RefreshableSettings updated = RefreshableSettings.of(properties, this.optionsFactory);
 		requireKeyUnlessSwitchedOff(updated.encryption(), properties.getEncryption().getCipher());
+		requireNoKeyBesideEmptyGroup(updated.encryption());
 		new NodeSettingsUpdate(this.membership, this.applied, updated).apply();
 		this.applied = updated;
 		this.restartProperties.warnIfChanged();
+	}
+
+	/** A key that is indented too little leaves its YAML group empty. */
+	private void requireNoKeyBesideEmptyGroup(Encryption updated) {
+		if (!updated.isOn() && !this.membership.isEncrypted()
+				&& this.environment instanceof ConfigurableEnvironment configurable
+				&& "".equals(configurable.getProperty("membership.encryption"))) {
+			IgnoredKeyCheck.check(configurable);
+		}
 	}
 
 	/** A key can be missing by accident, as while its secret file is replaced. */

@@ -92,8 +92,9 @@ public final class IgnoredKeyCheck {
 	private static void requireNoKey(String shownName, String name, PropertySource<?> source,
 			ConfigurableEnvironment environment, boolean isAmbiguous) {
 		String text = environment.resolvePlaceholders(Objects.toString(source.getProperty(name), ""));
-		boolean isKey = isAmbiguous ? text.startsWith(EncryptionKey.BASE64) : !text.isBlank();
-		if (isKey && !PlaceholderReferences.isRead(name, source, environment.getPropertySources())) {
+		// The placeholder that reads a raw key is probably misplaced itself
+		if (text.startsWith(EncryptionKey.BASE64) || (!isAmbiguous && !text.isBlank()
+				&& !new PlaceholderReferences(environment.getPropertySources()).isRead(name, source))) {
 			throw failure(shownName);
 		}
 	}

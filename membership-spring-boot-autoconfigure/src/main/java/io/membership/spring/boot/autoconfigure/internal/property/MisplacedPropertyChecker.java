@@ -41,19 +41,20 @@ final class MisplacedPropertyChecker {
 	}
 
 	static void check(ConfigurableEnvironment environment) {
+		PlaceholderReferences placeholders = new PlaceholderReferences(environment.getPropertySources());
 		for (PropertySource<?> source : environment.getPropertySources()) {
 			if (source instanceof EnumerablePropertySource<?> enumerable) {
 				for (String name : enumerable.getPropertyNames()) {
-					check(name, source, environment);
+					check(name, source, placeholders);
 				}
 			}
 		}
 	}
 
-	private static void check(String name, PropertySource<?> source, ConfigurableEnvironment environment) {
+	private static void check(String name, PropertySource<?> source, PlaceholderReferences placeholders) {
 		Matcher misplaced = MISPLACED.matcher(name);
 		if (misplaced.lookingAt() && !KUBERNETES_VARIABLE.matcher(name + "=" + source.getProperty(name)).matches()
-				&& !PlaceholderReferences.isRead(name, source, environment.getPropertySources())) {
+				&& !placeholders.isRead(name, source)) {
 			logger.warn(
 					"Property '{}' ({}) is ignored. Membership properties must start with 'membership', "
 							+ "without 'spring' in front. Rename it to '{}'.",

@@ -1,6 +1,10 @@
 package io.membership.spring.boot.autoconfigure.internal.property;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -15,29 +19,51 @@ final class PlaceholderReferences {
 
 	private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}:]+)[:}]");
 
-	private PlaceholderReferences() {
+	private final Iterable<PropertySource<?>> sources;
+
+	private @Nullable Set<String> references;
+
+	PlaceholderReferences(Iterable<PropertySource<?>> sources) {
+		this.sources = sources;
 	}
 
 	/**
-	 * Searches all values, so call it only for a name that would otherwise be reported.
+	 * The first call reads all values, so ask only for a name that would otherwise be
+	 * reported.
 	 * @param origin the source that defines the name
 	 */
-	static boolean isRead(String name, PropertySource<?> origin, Iterable<PropertySource<?>> sources) {
-		for (PropertySource<?> source : sources) {
+	boolean isRead(String name, PropertySource<?> origin) {
+		if (this.references == null) {
+			this.references = findReferences();
+		}
+		return this.references.stream().anyMatch((reference) -> refersTo(reference, name, origin));
+	}
+
+	private Set<String> findReferences() {
+		Set<String> found = new HashSet<>();
+		for (PropertySource<?> source : this.sources) {
 			if (source instanceof EnumerablePropertySource<?> enumerable) {
-				for (String other : enumerable.getPropertyNames()) {
-					if (!other.equals(name) && source.getProperty(other) instanceof CharSequence value
-							&& reads(value, name, origin)) {
-						return true;
-					}
+				for (String name : enumerable.getPropertyNames()) {
+					PLACEHOLDER.matcher(textOf(source, name))
+						.results()
+						.map((match) -> match.group(1))
+						.filter((reference) -> !reference.equals(name))
+						.forEach(found::add);
 				}
 			}
 		}
-		return false;
+		return found;
 	}
 
-	private static boolean reads(CharSequence value, String name, PropertySource<?> origin) {
-		return PLACEHOLDER.matcher(value).results().anyMatch((match) -> refersTo(match.group(1), name, origin));
+	private static String textOf(PropertySource<?> source, String name) {
+		try {
+			// A file of a configuration tree would be decoded again for each character
+			return (source.getProperty(name) instanceof CharSequence value) ? value.toString() : "";
+		}
+		catch (RuntimeException ex) {
+			// The application may never need a value that cannot be read or decrypted
+			return "";
+		}
 	}
 
 	/** Accepts the relaxed forms of a name, as Spring Boot does. */

@@ -160,12 +160,13 @@ public final class PropertyNameChecker {
 
 	public Set<String> check(Iterable<PropertySource<?>> sources) {
 		Set<String> warnings = new TreeSet<>();
+		PlaceholderReferences placeholders = new PlaceholderReferences(sources);
 		for (PropertySource<?> source : sources) {
 			if (source instanceof EnumerablePropertySource<?> enumerable
 					&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
 				for (String name : enumerable.getPropertyNames()) {
 					String remedy = remedy(name, source);
-					if (remedy != null && !PlaceholderReferences.isRead(name, source, sources)) {
+					if (remedy != null && !placeholders.isRead(name, source)) {
 						warnings.add("Property '" + withoutValue(name) + "' is unknown and is ignored. " + remedy);
 					}
 				}

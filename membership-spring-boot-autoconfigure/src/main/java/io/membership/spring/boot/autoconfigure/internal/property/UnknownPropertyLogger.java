@@ -43,11 +43,12 @@ final class UnknownPropertyLogger {
 			.<EnumerablePropertySource<?>>map((source) -> (EnumerablePropertySource<?>) source)
 			.toList();
 		Set<String> names = new TreeSet<>();
+		PlaceholderReferences placeholders = new PlaceholderReferences(sources);
 		for (EnumerablePropertySource<?> source : enumerable) {
 			Pattern pattern = (source instanceof SystemEnvironmentPropertySource) ? VARIABLE : PROPERTY;
 			Stream.of(source.getPropertyNames())
 				.filter((name) -> pattern.matcher(name).matches() && this.isUnknown.test(name, source))
-				.filter((name) -> !PlaceholderReferences.isRead(name, source, sources))
+				.filter((name) -> !placeholders.isRead(name, source))
 				.forEach(names::add);
 		}
 		if (!names.isEmpty()) {

@@ -150,6 +150,15 @@ class NodePropertyRefresherTests {
 	}
 
 	@Test
+	void keyThatIsIndentedTooLittleIsReported(CapturedOutput output) {
+		start(Map.of());
+		change(Map.of("membership.encryption", ""));
+		assertThat(errors(output)).isEmpty();
+		change(Map.of("membership.key", NEW));
+		assertThat(errors(output)).singleElement(STRING).contains(UNCHANGED, "membership.key").doesNotContain(NEW);
+	}
+
+	@Test
 	void valueOfTheWrongTypeChangesNothing(CapturedOutput output) {
 		start(Map.of());
 		change(Map.of("membership.protocol-period", "soon", "membership.payload.zone", "b"));

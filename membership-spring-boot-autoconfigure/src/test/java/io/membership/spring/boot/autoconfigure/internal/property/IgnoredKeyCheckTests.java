@@ -34,6 +34,13 @@ class IgnoredKeyCheckTests {
 		assertRejects(name);
 	}
 
+	@Test
+	void rawKeyIsRejectedAlthoughAMisplacedPropertyReadsIt() {
+		this.environment.setProperty("membership.cluster-key", "base64:" + "A".repeat(43) + "=");
+		this.environment.setProperty("membrship.encryption.key", "${membership.cluster-key}");
+		assertRejects("membership.cluster-key");
+	}
+
 	@ParameterizedTest
 	@ValueSource(strings = { "membership.encrypt.passphrase", "membership.encryption.secret", "membership.gossip-key",
 			"membership.aes-key-path", "membership.shared-keys[0]", "spring.cloud.membership.encryption.key",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.membership.MembershipBuilder;
@@ -106,6 +107,50 @@ class PropertyNameCheckerTests {
 		MisplacedPropertyChecker.check(environment);
 		IgnoredKeyCheck.check(environment);
 		assertThat(output).isEmpty();
+	}
+
+	@Test
+	void searchForPlaceholdersDecodesAFileOnce() {
+		AtomicInteger decodings = new AtomicInteger();
+		// Spring Boot's value for a file of a configuration tree works like this
+		CharSequence file = new CharSequence() {
+			@Override
+			public int length() {
+				return toString().length();
+			}
+
+			@Override
+			public char charAt(int index) {
+				return toString().charAt(index);
+			}
+
+			@Override
+			public CharSequence subSequence(int start, int end) {
+				return toString().subSequence(start, end);
+			}
+
+			@Override
+			public String toString() {
+				decodings.incrementAndGet();
+				return "x".repeat(1000);
+			}
+		};
+		assertThat(CHECKER.check(List
+			.of(new MapPropertySource("files", Map.of("membership.seds", "a", "membership.prot", "1", "ca", file)))))
+			.hasSize(2);
+		assertThat(decodings).hasValue(1);
+	}
+
+	@Test
+	void searchForPlaceholdersSkipsAValueThatCannotBeRead() {
+		MapPropertySource encrypted = new MapPropertySource("encrypted", Map.of("unused", "a")) {
+			@Override
+			public Object getProperty(String name) {
+				throw new IllegalStateException("on purpose");
+			}
+		};
+		assertThat(CHECKER.check(List.of(encrypted, new MapPropertySource("file", Map.of("membership.seds", "a")))))
+			.hasSize(1);
 	}
 
 	private static Set<String> warnings(String name) {
