@@ -90,7 +90,7 @@ public final class OwnAddressMonitor {
 	/** Returns whether the cached address of a URI refers to this node. */
 	public boolean listensAt(MemberUri uri) {
 		InetSocketAddress address = this.addressBook.cachedAddress(uri);
-		return address != null && this.addressManager.isSelf(address);
+		return address != null && this.addressManager.isSelf(address, uri.ipv4Address() == null);
 	}
 
 	/** Returns whether this node's host name resolved to an address of another host. */
