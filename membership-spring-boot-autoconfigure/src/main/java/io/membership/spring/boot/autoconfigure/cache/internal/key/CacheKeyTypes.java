@@ -64,11 +64,9 @@ public final class CacheKeyTypes {
 	 * Records the types of the keys that the application may have stored in native
 	 * caches. The more keys a search has found, the later it is repeated for the same
 	 * type.
-	 * @param isNativeCacheObtained whether the application has obtained a native cache,
-	 * in which case no search is skipped
 	 */
-	public void search(List<Set<?>> stored, boolean isNativeCacheObtained) {
-		if (this.searchesToSkip.getAndDecrement() <= 0 || isNativeCacheObtained) {
+	public void search(List<Set<?>> stored) {
+		if (this.searchesToSkip.getAndDecrement() <= 0) {
 			stored.forEach((keys) -> keys.forEach(this::onUse));
 			this.searchesToSkip.set(stored.stream().mapToInt(Set::size).sum() / KEYS_PER_EVICTION);
 		}

@@ -10,14 +10,16 @@ import org.springframework.cache.Cache;
  * What this instance knows about the caches of all managers that have one name.
  *
  * @param isNativeCacheObtained whether the application has obtained the native cache
+ * @param hasDeferredPut whether an unknown class has been seen to defer a put
  */
 public record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
-		UncachedLoads uncachedLoads, AtomicBoolean isNativeCacheObtained) {
+		UncachedLoads uncachedLoads, DecoratedReaders decoratedReaders, AtomicBoolean isNativeCacheObtained,
+		AtomicBoolean hasDeferredPut) {
 
 	public static ClusteredCache create(RecentEvictions recent) {
 		CacheLoadTracker loads = new CacheLoadTracker(recent);
 		return new ClusteredCache(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new HandedOutCaches(),
-				new UncachedLoads(), new AtomicBoolean());
+				new UncachedLoads(), new DecoratedReaders(), new AtomicBoolean(), new AtomicBoolean());
 	}
 
 	/**

@@ -26,39 +26,25 @@ final class UncachedLoads {
 
 	private final Map<List<Object>, CompletableFuture<?>> futures = new ConcurrentHashMap<>();
 
-	private volatile boolean mayChangeKeys;
-
-	/** Records that a loaded value was not found under its key in the native cache. */
-	void onKeyNotFound() {
-		this.mayChangeKeys = true;
-	}
-
-	/**
-	 * Returns whether a decorator may add a tenant to each key. The readers of one native
-	 * cache must then not share a load.
-	 */
-	boolean mayChangeKeys() {
-		return this.mayChangeKeys;
-	}
-
 	/**
 	 * Loads a value.
+	 * @param readers is equal for the readers that may share a load
 	 * @param evictionVersion the version of the entry's latest eviction
 	 */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> @Nullable T load(CacheEntry entry, long evictionVersion, Callable<T> loader) {
-		List<Object> id = List.of(entry, evictionVersion);
+	<T> @Nullable T load(Object readers, Object key, long evictionVersion, Callable<T> loader) {
+		List<Object> id = List.of(readers, evictionVersion);
 		FutureTask<?> load = this.running.computeIfAbsent(id, (missing) -> new FutureTask<>(loader));
 		try {
 			load.run();
 			return (T) load.get();
 		}
 		catch (ExecutionException ex) {
-			throw new Cache.ValueRetrievalException(entry.key(), loader, ex.getCause());
+			throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
-			throw new Cache.ValueRetrievalException(entry.key(), loader, ex);
+			throw new Cache.ValueRetrievalException(key, loader, ex);
 		}
 		finally {
 			this.running.remove(id, load);
