@@ -74,9 +74,11 @@ final class StreamBuffer<T> {
 	/**
 	 * Returns whether the reserve holds a later burst than it was granted for, or one
 	 * that the subscriber takes quickly and without a loss.
+	 * @param hasDemand whether the subscriber waits for the writing thread, and not for
+	 * its client
 	 */
-	synchronized boolean renewReserve() {
-		boolean isFast = this.takenBytes >= this.maxBytes && !this.isBehind;
+	synchronized boolean renewReserve(boolean hasDemand) {
+		boolean isFast = hasDemand && this.takenBytes >= this.maxBytes && !this.isBehind;
 		boolean isRenewed = (this.hasCaughtUp || isFast) && this.bytes > this.maxBytes;
 		this.hasCaughtUp = false;
 		this.takenBytes = 0;

@@ -35,6 +35,8 @@ final class TopicStream<T> implements BlockingWriters.Client {
 
 	private volatile @Nullable TopicRegistration registration;
 
+	private volatile boolean hasOwnConnection;
+
 	private volatile boolean isCompleted;
 
 	private volatile boolean isClosed;
@@ -83,9 +85,17 @@ final class TopicStream<T> implements BlockingWriters.Client {
 		this.acceptsBurst = hasDemand;
 	}
 
+	/**
+	 * Lets {@link #abandon} interrupt a blocked write. That can close the connection,
+	 * which HTTP/2 shares with other requests.
+	 */
+	void setOwnConnection(boolean hasOwnConnection) {
+		this.hasOwnConnection = hasOwnConnection;
+	}
+
 	private void scheduleEndOfBurst() {
 		this.streams.executor().schedule(BURST_TIMEOUT, () -> {
-			if (this.buffer.renewReserve()) {
+			if (this.buffer.renewReserve(this.acceptsBurst.getAsBoolean())) {
 				scheduleEndOfBurst();
 			}
 			else {
@@ -156,6 +166,9 @@ final class TopicStream<T> implements BlockingWriters.Client {
 	/** Closes the stream of a subscriber that is too slow, and counts what it misses. */
 	void abandon() {
 		countDropped(this.buffer.clear());
+		if (this.hasOwnConnection) {
+			this.streams.blockingWriters().interrupt(this);
+		}
 		close();
 	}
 

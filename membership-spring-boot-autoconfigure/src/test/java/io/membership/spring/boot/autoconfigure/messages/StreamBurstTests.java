@@ -46,7 +46,7 @@ class StreamBurstTests {
 	@Test
 	void slowSubscriberLosesTheReserveUntilItCatchesUp() {
 		beginBurst();
-		assertThat(this.buffer.renewReserve()).isFalse();
+		assertThat(this.buffer.renewReserve(true)).isFalse();
 		assertThat(this.buffer.closeReserve()).isOne();
 		assertThat(this.buffer.openReserveFor(MESSAGE)).isFalse();
 		assertThat(this.buffer.poll()).isInstanceOf(StreamItem.Gap.class);
@@ -61,8 +61,8 @@ class StreamBurstTests {
 		this.buffer.poll();
 		this.buffer.add(MESSAGE);
 		this.buffer.add(MESSAGE);
-		assertThat(this.buffer.renewReserve()).isTrue();
-		assertThat(this.buffer.renewReserve()).isFalse();
+		assertThat(this.buffer.renewReserve(true)).isTrue();
+		assertThat(this.buffer.renewReserve(true)).isFalse();
 	}
 
 	@Test
@@ -71,9 +71,18 @@ class StreamBurstTests {
 		IntStream.range(0, 5).forEach((i) -> this.buffer.add(MESSAGE));
 		this.buffer.poll();
 		this.buffer.poll();
-		assertThat(this.buffer.renewReserve()).isTrue();
+		assertThat(this.buffer.renewReserve(true)).isTrue();
 		this.buffer.poll();
-		assertThat(this.buffer.renewReserve()).isFalse();
+		assertThat(this.buffer.renewReserve(true)).isFalse();
+	}
+
+	@Test
+	void subscriberThatWaitsForItsClientLosesTheReserve() {
+		beginBurst();
+		IntStream.range(0, 5).forEach((i) -> this.buffer.add(MESSAGE));
+		this.buffer.poll();
+		this.buffer.poll();
+		assertThat(this.buffer.renewReserve(false)).isFalse();
 	}
 
 	@Test
