@@ -247,6 +247,16 @@ public final class VirtualNetwork {
 	}
 
 	/**
+	 * Returns whether a partition or a cut separates two hosts.
+	 * @param one the first host
+	 * @param other the second host
+	 * @return {@code true} from {@link #isolate} or {@link #cut} until {@link #heal}
+	 */
+	public boolean isCut(VirtualHost one, VirtualHost other) {
+		return locked(() -> this.faults.isCut(one.number(), other.number()));
+	}
+
+	/**
 	 * Drops UDP packets from some hosts to others until {@link #heal}, as a firewall
 	 * does. TCP and the opposite direction are not affected.
 	 * @param from the senders

@@ -86,13 +86,22 @@ class TestMeshTests {
 		TestPeer peer = this.mesh.addPeer("b:3301");
 		this.mesh.partition("b:3301");
 		healed.heal();
-		healed.links(Link.LAN.withLatency(Latency.fixed(Duration.ofMillis(150))));
+		healed.links(Link.LAN.withLatency(Latency.fixed(Duration.ofSeconds(2))));
 		try {
 			peer.leave();
 		}
 		finally {
 			healed.links(Link.LAN);
 		}
+		assertThat(this.mesh.status(peer.uri())).isEqualTo(MemberStatus.LEFT);
+	}
+
+	@Test
+	void pausedPeerCanLeaveAfterTheNetworkWasHealedDirectly(@Autowired VirtualNetwork healed) {
+		TestPeer peer = this.mesh.addPeer("b:3301").suspect();
+		this.mesh.partition("b:3301");
+		healed.heal();
+		peer.leave();
 		assertThat(this.mesh.status(peer.uri())).isEqualTo(MemberStatus.LEFT);
 	}
 
