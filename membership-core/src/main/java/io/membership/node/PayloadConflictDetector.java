@@ -1,6 +1,7 @@
 package io.membership.node;
 
 import java.lang.StackWalker.StackFrame;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,11 +69,24 @@ final class PayloadConflictDetector {
 
 	private static String callerOfSetPayload() {
 		return StackWalker.getInstance()
-			.walk((frames) -> frames.dropWhile((frame) -> !isSetPayload(frame))
-				.dropWhile(PayloadConflictDetector::isSetPayload)
-				.map(StackFrame::getClassName)
-				.findFirst()
-				.orElse(""));
+			.walk((frames) -> callerIn(frames.dropWhile((frame) -> !isSetPayload(frame)).iterator()));
+	}
+
+	/** A proxy or a spy of the node has a {@code setPayload} of its own, further out. */
+	private static String callerIn(Iterator<StackFrame> frames) {
+		String caller = "";
+		while (frames.hasNext()) {
+			StackFrame frame = frames.next();
+			if (isSetPayload(frame)) {
+				caller = "";
+				continue;
+			}
+			caller = caller.isEmpty() ? frame.getClassName() : caller;
+			if (frame.getClassName().startsWith("io.membership.")) {
+				break;
+			}
+		}
+		return caller;
 	}
 
 	private static boolean isSetPayload(StackFrame frame) {

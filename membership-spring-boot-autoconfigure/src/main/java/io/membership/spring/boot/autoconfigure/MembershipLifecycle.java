@@ -112,6 +112,9 @@ public final class MembershipLifecycle implements SmartLifecycle {
 		if (!this.hasKeyProperty && !this.membership.isEncrypted()) {
 			IgnoredKeyCheck.check(this.environment);
 		}
+		else {
+			IgnoredKeyCheck.checkBesideEmptyGroups(this.environment);
+		}
 		StoppedNodeTcpPortRecord.clear(this.environment);
 		this.advertisedHost.checkResolves(this.platform.names());
 		this.publisher.start();

@@ -2,8 +2,10 @@ package io.membership.spring.boot.autoconfigure;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 import org.assertj.core.util.Throwables;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +15,7 @@ import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
@@ -57,6 +60,15 @@ class IgnoredKeyTests {
 				assertThat(Throwables.getStackTrace(context.getStartupFailure())).doesNotContain(PASSPHRASE);
 			});
 		assertThat(output).doesNotContain(PASSPHRASE);
+	}
+
+	@Test
+	void misindentedKeyOfAProfileFailsStartupAlthoughAnotherSourceHasAKey() {
+		PropertySource<?> profile = new MapPropertySource("profile",
+				Map.of("membership.encryption", "", "membership.key", PASSPHRASE));
+		this.runner.withPropertyValues("membership.encryption.key=" + SECRET)
+			.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(profile))
+			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("membership.key"));
 	}
 
 	@ParameterizedTest

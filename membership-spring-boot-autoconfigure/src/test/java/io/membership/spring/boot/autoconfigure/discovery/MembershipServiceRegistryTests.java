@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.env.MockEnvironment;
@@ -95,6 +96,14 @@ class MembershipServiceRegistryTests {
 	void applicationMayWriteBackTheUnchangedDescription(CapturedOutput output) {
 		this.registry.register(this.registration);
 		this.membership.myself().payload().forEach(this.membership::setPayload);
+		assertLogged(output, "key=discovery", 0);
+	}
+
+	@Test
+	void featureMayWriteThroughAProxyOfTheNode(CapturedOutput output) {
+		this.registry.register(this.registration);
+		Membership proxy = (Membership) new ProxyFactory(this.membership).getProxy();
+		proxy.setPayload("discovery", "written in the package of the feature");
 		assertLogged(output, "key=discovery", 0);
 	}
 

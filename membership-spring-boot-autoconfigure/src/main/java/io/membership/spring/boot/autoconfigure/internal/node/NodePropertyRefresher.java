@@ -62,19 +62,12 @@ public final class NodePropertyRefresher {
 				MembershipProperties.class, MembershipProperties::getPayload, this.applied.payload());
 		RefreshableSettings updated = RefreshableSettings.of(properties, this.optionsFactory);
 		requireKeyUnlessSwitchedOff(updated.encryption(), properties.getEncryption().getCipher());
-		requireNoKeyBesideEmptyGroup(updated.encryption());
+		if (this.environment instanceof ConfigurableEnvironment configurable) {
+			IgnoredKeyCheck.checkBesideEmptyGroups(configurable);
+		}
 		new NodeSettingsUpdate(this.membership, this.applied, updated).apply();
 		this.applied = updated;
 		this.restartProperties.warnIfChanged();
-	}
-
-	/** A key that is indented too little leaves its YAML group empty. */
-	private void requireNoKeyBesideEmptyGroup(Encryption updated) {
-		if (!updated.isOn() && !this.membership.isEncrypted()
-				&& this.environment instanceof ConfigurableEnvironment configurable
-				&& "".equals(configurable.getProperty("membership.encryption"))) {
-			IgnoredKeyCheck.check(configurable);
-		}
 	}
 
 	/** A key can be missing by accident, as while its secret file is replaced. */

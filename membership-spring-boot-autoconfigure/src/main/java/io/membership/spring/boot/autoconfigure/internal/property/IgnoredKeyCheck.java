@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.internal.property;
 
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps a node from running unencrypted because its key is under a wrong name. Values are
@@ -41,6 +43,9 @@ public final class IgnoredKeyCheck {
 	private static final Pattern MISPLACED = Pattern.compile("(?i)\ufeff?(?=.*membership)"
 			+ "(?:membership|spring|management|server|logging|info)\\.(?:.*\\.)?encryption\\.keys?(?:\\[\\d+]|\\.\\d+\\.?)?");
 
+	/** Matches the properties that read a variable only to make it the key. */
+	private static final Pattern MISPLACED_READER = Pattern.compile("(?i)membership\\..*|(?:.*\\.)?encryption\\..*");
+
 	private IgnoredKeyCheck() {
 	}
 
@@ -49,10 +54,24 @@ public final class IgnoredKeyCheck {
 	 * @throws InvalidMembershipPropertyException if a property evidently means the key
 	 */
 	public static void check(ConfigurableEnvironment environment) {
-		PropertyNameChecker names = PropertyNameChecker.ofMetadata();
+		check(environment, (source) -> true);
+	}
+
+	/**
+	 * Checks the sources in which the YAML group of the key is empty, as it is if the key
+	 * is indented too little. The node may have an older key from another source.
+	 * @throws InvalidMembershipPropertyException if a property evidently means the key
+	 */
+	public static void checkBesideEmptyGroups(ConfigurableEnvironment environment) {
+		check(environment, IgnoredKeyCheck::isBesideEmptyGroup);
+	}
+
+	private static void check(ConfigurableEnvironment environment, Predicate<PropertySource<?>> isChecked) {
+		SingletonSupplier<PropertyNameChecker> names = SingletonSupplier.of(PropertyNameChecker::ofMetadata);
 		for (PropertySource<?> source : environment.getPropertySources()) {
-			if (source instanceof EnumerablePropertySource<?> enumerable) {
-				Stream.of(enumerable.getPropertyNames()).forEach((name) -> check(name, source, environment, names));
+			if (source instanceof EnumerablePropertySource<?> enumerable && isChecked.test(source)) {
+				Stream.of(enumerable.getPropertyNames())
+					.forEach((name) -> check(name, source, environment, names.obtain()));
 			}
 		}
 	}
@@ -92,9 +111,10 @@ public final class IgnoredKeyCheck {
 	private static void requireNoKey(String shownName, String name, PropertySource<?> source,
 			ConfigurableEnvironment environment, boolean isAmbiguous) {
 		String text = environment.resolvePlaceholders(Objects.toString(source.getProperty(name), ""));
-		// The placeholder that reads a raw key is probably misplaced itself
+		// A placeholder that reads a raw key is probably misplaced itself
 		if (text.startsWith(EncryptionKey.BASE64) || (!isAmbiguous && !text.isBlank()
-				&& !new PlaceholderReferences(environment.getPropertySources()).isRead(name, source))) {
+				&& !new PlaceholderReferences(environment.getPropertySources(), MISPLACED_READER.asMatchPredicate())
+					.isRead(name, source))) {
 			throw failure(shownName);
 		}
 	}

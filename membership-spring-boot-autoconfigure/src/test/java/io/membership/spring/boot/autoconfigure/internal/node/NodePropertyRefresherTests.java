@@ -18,6 +18,8 @@ import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -149,9 +151,10 @@ class NodePropertyRefresherTests {
 		assertThat(errors(output)).hasSize(1);
 	}
 
-	@Test
-	void keyThatIsIndentedTooLittleIsReported(CapturedOutput output) {
-		start(Map.of());
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void keyThatIsIndentedTooLittleIsReported(boolean isEncrypted, CapturedOutput output) {
+		start(isEncrypted ? Map.of("membership.encryption.key", OLD) : Map.of());
 		change(Map.of("membership.encryption", ""));
 		assertThat(errors(output)).isEmpty();
 		change(Map.of("membership.key", NEW));

@@ -34,10 +34,18 @@ class IgnoredKeyCheckTests {
 		assertRejects(name);
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "membership.key", "encryption.key", "membership.encryption.value" })
+	void passphraseIsRejectedAlthoughAMisplacedPropertyReadsIt(String reader) {
+		addVariable("MEMBERSHIP_CLUSTER_KEY");
+		this.environment.setProperty(reader, "${MEMBERSHIP_CLUSTER_KEY}");
+		assertRejects("MEMBERSHIP_CLUSTER_KEY");
+	}
+
 	@Test
 	void rawKeyIsRejectedAlthoughAMisplacedPropertyReadsIt() {
 		this.environment.setProperty("membership.cluster-key", "base64:" + "A".repeat(43) + "=");
-		this.environment.setProperty("membrship.encryption.key", "${membership.cluster-key}");
+		this.environment.setProperty("membrship.key", "${membership.cluster-key}");
 		assertRejects("membership.cluster-key");
 	}
 
