@@ -169,7 +169,7 @@ final class BlockingWriters {
 	}
 
 	/** Makes a client's current write fail, if the server reacts to interrupts. */
-	synchronized void interrupt(Client client) {
+	private synchronized void interrupt(Client client) {
 		this.running.forEach((thread, turn) -> {
 			if (turn.client.equals(client)) {
 				thread.interrupt();

@@ -32,8 +32,13 @@ final class StreamBuffer<T> {
 	/** Whether the subscriber has taken all items since the reserve was last granted. */
 	private boolean hasCaughtUp;
 
-	/** The bytes that the subscriber has taken since then. */
-	private long takenBytes;
+	/** Whether the subscriber has taken any item since then. */
+	private boolean hasTaken;
+
+	/** Whether a period of the reserve runs, or of the losses that have followed it. */
+	private boolean isInPeriod;
+
+	private boolean hasDroppedInPeriod;
 
 	StreamBuffer(long maxBytes) {
 		this.maxBytes = maxBytes;
@@ -56,12 +61,14 @@ final class StreamBuffer<T> {
 	 * losing messages. Returns whether the caller must close the reserve later.
 	 */
 	synchronized boolean openReserveFor(StreamItem<T> item) {
-		if (this.reserve > 0 || this.isBehind || this.bytes + cost(item) <= this.maxBytes) {
+		if (this.isInPeriod || this.isBehind || this.bytes + cost(item) <= this.maxBytes) {
 			return false;
 		}
 		this.reserve = RESERVE_BYTES;
+		this.isInPeriod = true;
+		this.hasDroppedInPeriod = false;
 		this.hasCaughtUp = false;
-		this.takenBytes = 0;
+		this.hasTaken = false;
 		return true;
 	}
 
@@ -73,16 +80,26 @@ final class StreamBuffer<T> {
 
 	/**
 	 * Returns whether the reserve holds a later burst than it was granted for, or one
-	 * that the subscriber takes quickly and without a loss.
+	 * that the subscriber takes without a loss.
 	 * @param hasDemand whether the subscriber waits for the writing thread, and not for
 	 * its client
 	 */
 	synchronized boolean renewReserve(boolean hasDemand) {
-		boolean isFast = hasDemand && this.takenBytes >= this.maxBytes && !this.isBehind;
-		boolean isRenewed = (this.hasCaughtUp || isFast) && this.bytes > this.maxBytes;
+		boolean keepsUp = hasDemand && this.hasTaken && !this.isBehind;
+		boolean isRenewed = this.reserve > 0 && (this.hasCaughtUp || keepsUp) && this.bytes > this.maxBytes;
 		this.hasCaughtUp = false;
-		this.takenBytes = 0;
+		this.hasTaken = false;
 		return isRenewed;
+	}
+
+	/**
+	 * Returns whether a further period follows. After a loss, the reserve stays closed
+	 * until a whole period has had none, so that a slow client gets recent values.
+	 */
+	synchronized boolean beginNextPeriod() {
+		this.isInPeriod = this.reserve > 0 || this.hasDroppedInPeriod;
+		this.hasDroppedInPeriod = false;
+		return this.isInPeriod;
 	}
 
 	private int trim() {
@@ -94,6 +111,7 @@ final class StreamBuffer<T> {
 			dropped += (oldest instanceof DecodedMessage) ? 1 : 0;
 		}
 		this.isBehind |= dropped > 0;
+		this.hasDroppedInPeriod |= dropped > 0;
 		return dropped;
 	}
 
@@ -105,7 +123,7 @@ final class StreamBuffer<T> {
 		if (this.items.isEmpty()) {
 			return null;
 		}
-		this.takenBytes += cost(this.items.getFirst());
+		this.hasTaken = true;
 		return removeFirst();
 	}
 

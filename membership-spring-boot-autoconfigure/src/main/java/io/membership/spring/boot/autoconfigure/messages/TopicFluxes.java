@@ -14,6 +14,9 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 	/** A key in the context of a subscriber whose {@code onNext} can block. */
 	static final String CAN_BLOCK = TopicFluxes.class.getName() + ".canBlock";
 
+	/** Such subscribers share their threads, so a burst must not keep one. */
+	static final int MAX_ITEMS_PER_TURN = 16;
+
 	private final Supplier<TopicStream<T>> streams;
 
 	TopicFluxes(Supplier<TopicStream<T>> streams) {
@@ -47,7 +50,7 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 				stream.acceptBursts(() -> sink.requestedFromDownstream() > 0);
 			}
 			Executor executor = canBlock ? stream::executeBlocking : Runnable::run;
-			Runnable turn = () -> drain(stream, sink, signals);
+			Runnable turn = () -> drain(stream, sink, signals, canBlock);
 			Runnable drain = () -> {
 				if (signals.getAndIncrement() == 0) {
 					executor.execute(turn);
@@ -65,9 +68,14 @@ final class TopicFluxes<T> implements ReactorTopic<T> {
 	}
 
 	/** Only one thread emits at a time. It repeats its loop for the signals of others. */
-	private void drain(TopicStream<T> stream, FluxSink<StreamItem<T>> sink, AtomicInteger signals) {
+	private void drain(TopicStream<T> stream, FluxSink<StreamItem<T>> sink, AtomicInteger signals, boolean canBlock) {
+		int emitted = 0;
 		for (int missed = 1; missed > 0; missed = signals.addAndGet(-missed)) {
 			while (sink.requestedFromDownstream() > 0) {
+				if (canBlock && emitted++ == MAX_ITEMS_PER_TURN) {
+					stream.executeBlocking(() -> drain(stream, sink, signals, true));
+					return;
+				}
 				StreamItem<T> item = stream.poll();
 				if (item == null) {
 					break;

@@ -35,8 +35,6 @@ final class TopicStream<T> implements BlockingWriters.Client {
 
 	private volatile @Nullable TopicRegistration registration;
 
-	private volatile boolean hasOwnConnection;
-
 	private volatile boolean isCompleted;
 
 	private volatile boolean isClosed;
@@ -85,21 +83,13 @@ final class TopicStream<T> implements BlockingWriters.Client {
 		this.acceptsBurst = hasDemand;
 	}
 
-	/**
-	 * Lets {@link #abandon} interrupt a blocked write. That can close the connection,
-	 * which HTTP/2 shares with other requests.
-	 */
-	void setOwnConnection(boolean hasOwnConnection) {
-		this.hasOwnConnection = hasOwnConnection;
-	}
-
 	private void scheduleEndOfBurst() {
 		this.streams.executor().schedule(BURST_TIMEOUT, () -> {
-			if (this.buffer.renewReserve(this.acceptsBurst.getAsBoolean())) {
-				scheduleEndOfBurst();
-			}
-			else {
+			if (!this.buffer.renewReserve(this.acceptsBurst.getAsBoolean())) {
 				countDropped(this.buffer.closeReserve());
+			}
+			if (this.buffer.beginNextPeriod() && !this.isClosed) {
+				scheduleEndOfBurst();
 			}
 		});
 	}
@@ -166,9 +156,6 @@ final class TopicStream<T> implements BlockingWriters.Client {
 	/** Closes the stream of a subscriber that is too slow, and counts what it misses. */
 	void abandon() {
 		countDropped(this.buffer.clear());
-		if (this.hasOwnConnection) {
-			this.streams.blockingWriters().interrupt(this);
-		}
 		close();
 	}
 

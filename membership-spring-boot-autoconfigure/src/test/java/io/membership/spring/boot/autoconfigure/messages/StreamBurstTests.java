@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -44,13 +45,42 @@ class StreamBurstTests {
 	}
 
 	@Test
-	void slowSubscriberLosesTheReserveUntilItCatchesUp() {
+	void subscriberGivesUpItsThreadDuringABurst() {
+		runner().run((context) -> {
+			ClusterTopic<Integer> topic = messages(context).topic("news", Integer.class);
+			int count = TopicFluxes.MAX_ITEMS_PER_TURN + 1;
+			CompletableFuture<?> dispatched = topic.reactor().flux().elementAt(count).toFuture();
+			// Each turn begins by clearing the interrupt of its thread
+			CompletableFuture<Long> turns = topic.reactor()
+				.flux()
+				.contextWrite((values) -> values.put(TopicFluxes.CAN_BLOCK, true))
+				.take(count, false)
+				.filter((value) -> {
+					boolean beginsTurn = !Thread.interrupted();
+					dispatched.join();
+					Thread.currentThread().interrupt();
+					return beginsTurn;
+				})
+				.count()
+				.toFuture();
+			IntStream.rangeClosed(0, count).forEach(topic::publish);
+			assertThat(turns).succeedsWithin(Duration.ofSeconds(30)).matches((begun) -> begun >= 2);
+		});
+	}
+
+	@Test
+	void slowSubscriberLosesTheReserveUntilAPeriodHasNoLoss() {
 		beginBurst();
 		assertThat(this.buffer.renewReserve(true)).isFalse();
 		assertThat(this.buffer.closeReserve()).isOne();
 		assertThat(this.buffer.openReserveFor(MESSAGE)).isFalse();
 		assertThat(this.buffer.poll()).isInstanceOf(StreamItem.Gap.class);
 		assertThat(this.buffer.poll()).isSameAs(MESSAGE);
+		assertThat(this.buffer.beginNextPeriod()).isTrue();
+		this.buffer.add(MESSAGE);
+		assertThat(this.buffer.openReserveFor(MESSAGE)).isFalse();
+		this.buffer.poll();
+		assertThat(this.buffer.beginNextPeriod()).isFalse();
 		beginBurst();
 	}
 
@@ -66,13 +96,11 @@ class StreamBurstTests {
 	}
 
 	@Test
-	void longBurstKeepsTheReserveWhileTheSubscriberTakesABufferInEachPeriod() {
+	void longBurstKeepsTheReserveWhileTheSubscriberTakesItems() {
 		beginBurst();
 		IntStream.range(0, 5).forEach((i) -> this.buffer.add(MESSAGE));
 		this.buffer.poll();
-		this.buffer.poll();
 		assertThat(this.buffer.renewReserve(true)).isTrue();
-		this.buffer.poll();
 		assertThat(this.buffer.renewReserve(true)).isFalse();
 	}
 
