@@ -31,6 +31,9 @@ enum SqlFailureKind {
 
 	private static final int MYSQL_TOO_MANY_CONNECTIONS = 1040;
 
+	/** A statement that exceeds an hourly limit of the user also gets 1226. */
+	private static final Set<Integer> MYSQL_USER_LIMIT = Set.of(1203, 1226);
+
 	static SqlFailureKind of(SQLException ex) {
 		String state = String.valueOf(ex.getSQLState());
 		if (ex instanceof SQLTimeoutException || state.matches("57014|55P03|40...")) {
@@ -51,6 +54,11 @@ enum SqlFailureKind {
 			return UNREACHABLE;
 		}
 		return ExclusiveSchemaInitializer.isMissingTable(ex) ? NO_ACCESS : OTHER;
+	}
+
+	/** Returns whether a login has failed at a limit of the server or of the user. */
+	static boolean isLimitOfLogins(SQLException ex) {
+		return of(ex) == CONNECTION_LIMIT || MYSQL_USER_LIMIT.contains(ex.getErrorCode());
 	}
 
 	/** Whether the server refuses the locks' statements, but may answer other queries. */

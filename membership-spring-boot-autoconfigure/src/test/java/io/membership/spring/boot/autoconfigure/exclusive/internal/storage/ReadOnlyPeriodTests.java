@@ -116,10 +116,11 @@ class ReadOnlyPeriodTests {
 		assertThat(this.failure).isNull();
 	}
 
-	@Test
-	void fullPoolGivesUpOneConnectionAtALimitOfConnections() {
+	@ParameterizedTest
+	@CsvSource({ "53300, 0", "42000, 1226", "42000, 1203" })
+	void fullPoolGivesUpOneConnectionAtALimitOfConnections(String state, int code) {
 		this.server.onConnect(() -> {
-			throw new SQLException("too many connections for role", "53300");
+			throw new SQLException("too many connections", state, code);
 		});
 		heartbeats(20);
 		assertThat(this.pool.getHikariPoolMXBean().getTotalConnections()).isOne();
