@@ -112,9 +112,7 @@ final class FakeAddressPlatform implements Platform {
 
 	@Override
 	public DatagramPort bind(@Nullable InetAddress address, int firstPort, int attempts) throws IOException {
-		// The real host does not have a scripted address
-		boolean isScripted = this.addresses.stream().anyMatch((local) -> local.address().equals(address));
-		return REAL.bind(isScripted ? InetAddress.getLoopbackAddress() : address, firstPort, attempts);
+		return REAL.bind(address, firstPort, attempts);
 	}
 
 	@Override

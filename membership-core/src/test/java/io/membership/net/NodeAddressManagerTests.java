@@ -240,18 +240,9 @@ class NodeAddressManagerTests {
 		NodeAddressManager manager = new NodeAddressManager(new FakeAddressPlatform().with("eth0", "10.0.0.1"), null, 7,
 				false, null, 0);
 		MemberUri self = manager.boundUri();
-		assertThat(manager.isSelf(new InetSocketAddress("127.0.1.1", self.port()), true)).isTrue();
-		assertThat(manager.isSelf(new InetSocketAddress("127.0.1.1", self.port() + 1), true)).isFalse();
-		assertThat(manager.isSelf(new InetSocketAddress("10.0.0.2", self.port()), true)).isFalse();
-	}
-
-	@Test
-	void onlyTheLoopbackAddressOfANameRefersToANodeThatIsBoundToANetworkAddress() {
-		FakeAddressPlatform machine = new FakeAddressPlatform().with("eth0", "10.0.0.1");
-		NodeAddressManager manager = new NodeAddressManager(machine, "10.0.0.1", 0, false, null, 0);
-		this.socket = manager.bind();
-		assertThat(manager.isSelf(new InetSocketAddress("127.0.1.1", manager.boundUri().port()), true)).isTrue();
-		assertThat(manager.isSelf(new InetSocketAddress("127.0.0.1", manager.boundUri().port()), false)).isFalse();
+		assertThat(manager.listensAt(new InetSocketAddress("127.0.1.1", self.port()))).isTrue();
+		assertThat(manager.listensAt(new InetSocketAddress("127.0.1.1", self.port() + 1))).isFalse();
+		assertThat(manager.listensAt(new InetSocketAddress("10.0.0.2", self.port()))).isFalse();
 	}
 
 	@Test

@@ -87,10 +87,10 @@ public final class OwnAddressMonitor {
 		}
 	}
 
-	/** Returns whether the cached address of a URI refers to this node. */
+	/** Returns whether the cached address of a URI is one of this node's socket. */
 	public boolean listensAt(MemberUri uri) {
 		InetSocketAddress address = this.addressBook.cachedAddress(uri);
-		return address != null && this.addressManager.isSelf(address, uri.ipv4Address() == null);
+		return address != null && this.addressManager.listensAt(address);
 	}
 
 	/** Returns whether this node's host name resolved to an address of another host. */
