@@ -13,13 +13,12 @@ import org.springframework.cache.Cache;
  * @param hasDeferredPut whether an unknown class has been seen to defer a put
  */
 public record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
-		UncachedLoads uncachedLoads, DecoratedReaders decoratedReaders, AtomicBoolean isNativeCacheObtained,
-		AtomicBoolean hasDeferredPut) {
+		UncachedLoads uncachedLoads, AtomicBoolean isNativeCacheObtained, AtomicBoolean hasDeferredPut) {
 
 	public static ClusteredCache create(RecentEvictions recent) {
 		CacheLoadTracker loads = new CacheLoadTracker(recent);
 		return new ClusteredCache(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new HandedOutCaches(),
-				new UncachedLoads(), new DecoratedReaders(), new AtomicBoolean(), new AtomicBoolean());
+				new UncachedLoads(), new AtomicBoolean(), new AtomicBoolean());
 	}
 
 	/**

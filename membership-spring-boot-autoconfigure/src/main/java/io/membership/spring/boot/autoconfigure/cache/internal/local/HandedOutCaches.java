@@ -68,10 +68,6 @@ public final class HandedOutCaches {
 		return (hasNativeCache == null) ? plain : hasNativeCache ? CacheInspector.nativeCacheOf(plain) : null;
 	}
 
-	boolean isIdentifiedByNativeCache(Object manager) {
-		return !this.wrappingManagers.isEmpty() && this.wrappingManagers.getOrDefault(manager, false);
-	}
-
 	/** Records that a manager has returned a cache for a name. */
 	@SuppressWarnings("ReferenceEquality") // Each tenant has its own object
 	void add(CacheManager manager, String requestedName, Cache cache) {
