@@ -2,18 +2,17 @@ package io.membership.spring.boot.autoconfigure.internal.property;
 
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.membership.EncryptionKey;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps a node from running unencrypted because its key is under a wrong name. Values are
@@ -43,9 +42,6 @@ public final class IgnoredKeyCheck {
 	private static final Pattern MISPLACED = Pattern.compile("(?i)\ufeff?(?=.*membership)"
 			+ "(?:membership|spring|management|server|logging|info)\\.(?:.*\\.)?encryption\\.keys?(?:\\[\\d+]|\\.\\d+\\.?)?");
 
-	/** Matches the properties that read a variable only to make it the key. */
-	private static final Pattern MISPLACED_READER = Pattern.compile("(?i)membership\\..*|(?:.*\\.)?encryption\\..*");
-
 	private IgnoredKeyCheck() {
 	}
 
@@ -54,24 +50,28 @@ public final class IgnoredKeyCheck {
 	 * @throws InvalidMembershipPropertyException if a property evidently means the key
 	 */
 	public static void check(ConfigurableEnvironment environment) {
-		check(environment, (source) -> true);
+		PropertyNameChecker names = PropertyNameChecker.ofMetadata();
+		for (PropertySource<?> source : environment.getPropertySources()) {
+			if (source instanceof EnumerablePropertySource<?> enumerable) {
+				Stream.of(enumerable.getPropertyNames()).forEach((name) -> check(name, source, environment, names));
+			}
+		}
 	}
 
 	/**
 	 * Checks the sources in which the YAML group of the key is empty, as it is if the key
-	 * is indented too little. The node may have an older key from another source.
+	 * is indented too little. The node may have a key from another source, which may in
+	 * turn read one of these properties.
 	 * @throws InvalidMembershipPropertyException if a property evidently means the key
 	 */
 	public static void checkBesideEmptyGroups(ConfigurableEnvironment environment) {
-		check(environment, IgnoredKeyCheck::isBesideEmptyGroup);
-	}
-
-	private static void check(ConfigurableEnvironment environment, Predicate<PropertySource<?>> isChecked) {
-		SingletonSupplier<PropertyNameChecker> names = SingletonSupplier.of(PropertyNameChecker::ofMetadata);
+		PlaceholderReferences placeholders = new PlaceholderReferences(environment.getPropertySources());
 		for (PropertySource<?> source : environment.getPropertySources()) {
-			if (source instanceof EnumerablePropertySource<?> enumerable && isChecked.test(source)) {
+			if (source instanceof EnumerablePropertySource<?> enumerable && isBesideEmptyGroup(source)) {
+				PropertyNameChecker names = PropertyNameChecker.ofMetadata();
 				Stream.of(enumerable.getPropertyNames())
-					.forEach((name) -> check(name, source, environment, names.obtain()));
+					.filter((name) -> NAME.matcher(name).lookingAt() && !placeholders.isRead(name, source))
+					.forEach((name) -> check(name, source, environment, names));
 			}
 		}
 	}
@@ -81,7 +81,7 @@ public final class IgnoredKeyCheck {
 		boolean isVariable = source instanceof SystemEnvironmentPropertySource;
 		if (isMisplaced(isVariable ? name.replace('_', '.') : name)) {
 			// MEMBERSHIP_CARD_ENCRYPTION_KEY also sets membership.card.encryption-key
-			requireNoKey(name, name, source, environment, isVariable && NAME.matcher(name).lookingAt());
+			requireNoKey(name, source.getProperty(name), environment, isVariable && NAME.matcher(name).lookingAt());
 		}
 		Matcher match = NAME.matcher(name);
 		if (!match.lookingAt()) {
@@ -95,7 +95,8 @@ public final class IgnoredKeyCheck {
 		boolean isAmbiguous = MAY_MEAN_KEY.matcher(letters).matches();
 		if (isAmbiguous || MEANS_KEY.matcher(letters).matches()
 				|| String.valueOf(names.findSimilarProperty(lowerCase, isVariable)).startsWith(KEY)) {
-			requireNoKey(match.group(1), name, source, environment, isAmbiguous && !isBesideEmptyGroup(source));
+			requireNoKey(match.group(1), source.getProperty(name), environment,
+					isAmbiguous && !isBesideEmptyGroup(source));
 		}
 	}
 
@@ -108,14 +109,11 @@ public final class IgnoredKeyCheck {
 		return MISPLACED.matcher(name).matches() && !name.regionMatches(true, 0, KEY, 0, KEY.length());
 	}
 
-	private static void requireNoKey(String shownName, String name, PropertySource<?> source,
-			ConfigurableEnvironment environment, boolean isAmbiguous) {
-		String text = environment.resolvePlaceholders(Objects.toString(source.getProperty(name), ""));
-		// A placeholder that reads a raw key is probably misplaced itself
-		if (text.startsWith(EncryptionKey.BASE64) || (!isAmbiguous && !text.isBlank()
-				&& !new PlaceholderReferences(environment.getPropertySources(), MISPLACED_READER.asMatchPredicate())
-					.isRead(name, source))) {
-			throw failure(shownName);
+	private static void requireNoKey(String name, @Nullable Object value, ConfigurableEnvironment environment,
+			boolean isAmbiguous) {
+		String text = environment.resolvePlaceholders(Objects.toString(value, ""));
+		if (isAmbiguous ? text.startsWith(EncryptionKey.BASE64) : !text.isBlank()) {
+			throw failure(name);
 		}
 	}
 

@@ -2,7 +2,6 @@ package io.membership.spring.boot.autoconfigure.internal.property;
 
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
@@ -22,21 +21,10 @@ final class PlaceholderReferences {
 
 	private final Iterable<PropertySource<?>> sources;
 
-	private final Predicate<String> isIneffective;
-
 	private @Nullable Set<String> references;
 
 	PlaceholderReferences(Iterable<PropertySource<?>> sources) {
-		this(sources, (name) -> false);
-	}
-
-	/**
-	 * Creates an instance.
-	 * @param isIneffective selects the properties whose placeholders do not count
-	 */
-	PlaceholderReferences(Iterable<PropertySource<?>> sources, Predicate<String> isIneffective) {
 		this.sources = sources;
-		this.isIneffective = isIneffective;
 	}
 
 	/**
@@ -59,7 +47,7 @@ final class PlaceholderReferences {
 					PLACEHOLDER.matcher(textOf(source, name))
 						.results()
 						.map((match) -> match.group(1))
-						.filter((reference) -> !reference.equals(name) && !this.isIneffective.test(name))
+						.filter((reference) -> !reference.equals(name))
 						.forEach(found::add);
 				}
 			}

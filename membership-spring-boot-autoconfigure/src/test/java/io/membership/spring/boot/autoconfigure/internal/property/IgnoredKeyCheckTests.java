@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -35,11 +36,21 @@ class IgnoredKeyCheckTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "membership.key", "encryption.key", "membership.encryption.value" })
+	@ValueSource(
+			strings = { "membership.key", "encryption.key", "membership.encryption.value", "spring.membership.key" })
 	void passphraseIsRejectedAlthoughAMisplacedPropertyReadsIt(String reader) {
 		addVariable("MEMBERSHIP_CLUSTER_KEY");
 		this.environment.setProperty(reader, "${MEMBERSHIP_CLUSTER_KEY}");
 		assertRejects("MEMBERSHIP_CLUSTER_KEY");
+	}
+
+	@Test
+	void propertyBesideAnEmptyGroupMayBeReadByTheKeyOfAnotherSource() {
+		this.environment.withProperty("membership.encryption", "").setProperty("membership.cluster-key", PASSPHRASE);
+		this.environment.getPropertySources()
+			.addFirst(
+					new MapPropertySource("profile", Map.of("membership.encryption.key", "${membership.cluster-key}")));
+		assertThatNoException().isThrownBy(() -> IgnoredKeyCheck.checkBesideEmptyGroups(this.environment));
 	}
 
 	@Test

@@ -98,8 +98,7 @@ class PropertyNameCheckerTests {
 
 	@ParameterizedTest
 	@CsvSource({ "MEMBERSHIP_BIND_PORT, ${MEMBERSHIP_BIND_PORT}", "MEMBERSHIP_BIND_PORT, ${membership.bind-port:1}",
-			"MEMBERSHIP_RACK, ${a:${membership.rack}}", "SPRING_MEMBERSHIP_PORT, ${SPRING_MEMBERSHIP_PORT}",
-			"MEMBERSHIP_SECRET_KEY, ${MEMBERSHIP_SECRET_KEY}" })
+			"MEMBERSHIP_RACK, ${a:${membership.rack}}", "SPRING_MEMBERSHIP_PORT, ${SPRING_MEMBERSHIP_PORT}" })
 	void variableThatAPlaceholderReadsIsNotReported(String variable, String value, CapturedOutput output) {
 		MockEnvironment environment = new MockEnvironment().withProperty("shop.setting", value);
 		environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("env", Map.of(variable, "1")));
