@@ -85,11 +85,11 @@ final class TopicStream<T> implements BlockingWriters.Client {
 
 	private void scheduleEndOfBurst() {
 		this.streams.executor().schedule(BURST_TIMEOUT, () -> {
-			if (!this.buffer.renewReserve(this.acceptsBurst.getAsBoolean())) {
-				countDropped(this.buffer.closeReserve());
-			}
-			if (this.buffer.beginNextPeriod() && !this.isClosed) {
+			if (this.buffer.renewReserve()) {
 				scheduleEndOfBurst();
+			}
+			else {
+				countDropped(this.buffer.closeReserve());
 			}
 		});
 	}

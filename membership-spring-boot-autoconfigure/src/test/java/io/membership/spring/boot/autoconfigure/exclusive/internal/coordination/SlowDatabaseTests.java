@@ -137,12 +137,16 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 	}
 
 	@Test
-	void triggerTimeThatPassesWhileTheStartIsStoredIsCaughtUp() {
+	void triggerTimeThatPassesWhileTheStartIsStoredIsReportedAndNotCaughtUp() {
 		JobProcess process = start();
 		ExclusiveJob job = process.hourlyJob(LOCK);
 		process.source.beforeNext(RUN_START, () -> this.database.advance(Duration.ofHours(1).toMillis()));
 		process.run(job);
-		assertThat(job.millisUntilCatchUp()).isZero();
+		assertThat(job.millisUntilCatchUp()).isNotZero();
+		this.database.advance(Duration.ofHours(1).toMillis());
+		process.heartbeat();
+		assertThat(process.run(job)).isTrue();
+		assertThat(count(process, RunRecorder.MISSED)).isOne();
 	}
 
 	@Test
@@ -172,6 +176,24 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 			this.database.advance(begin + other.heartbeatAndGetDelay() - this.database.millis());
 		}
 		assertThat(holder()).isEqualTo(other.sessionId());
+	}
+
+	@Test
+	void outageOfASlowDatabaseCountsAsOneSecondOfTheLease() {
+		JobProcess holder = start();
+		holder.hourlyJob(LOCK);
+		JobProcess other = start();
+		other.hourlyJob(LOCK);
+		other.source.beforeEach(RENEWAL, () -> this.database.advance(1500));
+		other.heartbeat().heartbeat();
+		holder.heartbeat();
+		other.source.beforeNext(RENEWAL, ScriptedDataSource::loseConnection);
+		other.heartbeat();
+		this.database.advance(60_000);
+		other.source.beforeEach(RENEWAL, () -> this.database.advance(1500));
+		other.heartbeat();
+		IntStream.range(0, 8).forEach((renewal) -> other.heartbeat());
+		assertThat(holder()).isEqualTo(holder.sessionId());
 	}
 
 	@Test
