@@ -35,11 +35,6 @@ final class StreamBuffer<T> {
 	/** Whether the subscriber has taken any item since then. */
 	private boolean hasTaken;
 
-	/** Whether a period of the reserve runs, or of the losses that have followed it. */
-	private boolean isInPeriod;
-
-	private boolean hasDroppedInPeriod;
-
 	StreamBuffer(long maxBytes) {
 		this.maxBytes = maxBytes;
 	}
@@ -61,12 +56,10 @@ final class StreamBuffer<T> {
 	 * losing messages. Returns whether the caller must close the reserve later.
 	 */
 	synchronized boolean openReserveFor(StreamItem<T> item) {
-		if (this.isInPeriod || this.isBehind || this.bytes + cost(item) <= this.maxBytes) {
+		if (this.reserve > 0 || this.isBehind || this.bytes + cost(item) <= this.maxBytes) {
 			return false;
 		}
 		this.reserve = RESERVE_BYTES;
-		this.isInPeriod = true;
-		this.hasDroppedInPeriod = false;
 		this.hasCaughtUp = false;
 		this.hasTaken = false;
 		return true;
@@ -86,20 +79,10 @@ final class StreamBuffer<T> {
 	 */
 	synchronized boolean renewReserve(boolean hasDemand) {
 		boolean keepsUp = hasDemand && this.hasTaken && !this.isBehind;
-		boolean isRenewed = this.reserve > 0 && (this.hasCaughtUp || keepsUp) && this.bytes > this.maxBytes;
+		boolean isRenewed = (this.hasCaughtUp || keepsUp) && this.bytes > this.maxBytes;
 		this.hasCaughtUp = false;
 		this.hasTaken = false;
 		return isRenewed;
-	}
-
-	/**
-	 * Returns whether a further period follows. After a loss, the reserve stays closed
-	 * until a whole period has had none, so that a slow client gets recent values.
-	 */
-	synchronized boolean beginNextPeriod() {
-		this.isInPeriod = this.reserve > 0 || this.hasDroppedInPeriod;
-		this.hasDroppedInPeriod = false;
-		return this.isInPeriod;
 	}
 
 	private int trim() {
@@ -111,7 +94,6 @@ final class StreamBuffer<T> {
 			dropped += (oldest instanceof DecodedMessage) ? 1 : 0;
 		}
 		this.isBehind |= dropped > 0;
-		this.hasDroppedInPeriod |= dropped > 0;
 		return dropped;
 	}
 

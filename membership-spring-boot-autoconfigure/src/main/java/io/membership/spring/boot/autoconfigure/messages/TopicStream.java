@@ -85,7 +85,7 @@ final class TopicStream<T> implements BlockingWriters.Client {
 
 	private void scheduleEndOfBurst() {
 		this.streams.executor().schedule(BURST_TIMEOUT, () -> {
-			if (this.buffer.renewReserve()) {
+			if (this.buffer.renewReserve(this.acceptsBurst.getAsBoolean())) {
 				scheduleEndOfBurst();
 			}
 			else {

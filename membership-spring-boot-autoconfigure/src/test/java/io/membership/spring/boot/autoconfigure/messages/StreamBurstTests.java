@@ -69,18 +69,13 @@ class StreamBurstTests {
 	}
 
 	@Test
-	void slowSubscriberLosesTheReserveUntilAPeriodHasNoLoss() {
+	void slowSubscriberLosesTheReserveUntilItCatchesUp() {
 		beginBurst();
 		assertThat(this.buffer.renewReserve(true)).isFalse();
 		assertThat(this.buffer.closeReserve()).isOne();
 		assertThat(this.buffer.openReserveFor(MESSAGE)).isFalse();
 		assertThat(this.buffer.poll()).isInstanceOf(StreamItem.Gap.class);
 		assertThat(this.buffer.poll()).isSameAs(MESSAGE);
-		assertThat(this.buffer.beginNextPeriod()).isTrue();
-		this.buffer.add(MESSAGE);
-		assertThat(this.buffer.openReserveFor(MESSAGE)).isFalse();
-		this.buffer.poll();
-		assertThat(this.buffer.beginNextPeriod()).isFalse();
 		beginBurst();
 	}
 
