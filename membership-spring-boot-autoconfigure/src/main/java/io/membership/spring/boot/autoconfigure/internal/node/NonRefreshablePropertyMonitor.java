@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
+import io.membership.spring.boot.autoconfigure.internal.property.EmptyMapBindHandler;
 import io.membership.spring.boot.autoconfigure.internal.property.PropertyNameChecker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +76,8 @@ final class NonRefreshablePropertyMonitor {
 	private Map<String, Object> read() {
 		Binder binder = Binder.get(this.environment);
 		Map<String, Object> values = new TreeMap<>();
-		PROPERTIES.forEach((name, type) -> binder.bind(name, type).ifBound((value) -> values.put(name, value)));
+		PROPERTIES.forEach((name, type) -> binder.bind(name, type, new EmptyMapBindHandler())
+			.ifBound((value) -> values.put(name, value)));
 		// An empty YAML group counts as not set
 		for (Object value : values.values()) {
 			if (value instanceof Map<?, ?> entries) {

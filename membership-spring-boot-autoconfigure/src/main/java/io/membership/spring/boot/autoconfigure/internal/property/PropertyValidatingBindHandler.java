@@ -347,6 +347,9 @@ public final class PropertyValidatingBindHandler extends AbstractBindHandler {
 		if (error instanceof InvalidMembershipPropertyException) {
 			throw error;
 		}
+		if (isOwnedByLibrary(name) && EmptyMapBindHandler.isRefusedEmptyMap(name, target, context, error)) {
+			return null;
+		}
 		if (isOwnedByLibrary(name) && error instanceof ConverterNotFoundException && type != null
 				&& type.getName().startsWith(PACKAGE)) {
 			if (context.getDepth() == 0) {

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.internal.property;
 
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryProperties;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -10,6 +11,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 class EmptyGroupTests {
 
@@ -28,6 +30,15 @@ class EmptyGroupTests {
 		assertThat(discovery.getHost()).isEqualTo("app1");
 		assertThat(discovery.getServices()).isEmpty();
 		assertThat(PropertyNameChecker.ofMetadata().check(environment.getPropertySources())).isEmpty();
+	}
+
+	@Test
+	void textInPlaceOfAMapIsRefused() {
+		MockEnvironment environment = new MockEnvironment().withProperty("membership.payload", "zone=a");
+		assertThatException().isThrownBy(() -> bind(environment, "membership", MembershipProperties.class))
+			.havingCause()
+			.isInstanceOf(InvalidMembershipPropertyException.class)
+			.withMessageContainingAll("membership.payload", "zone=a", "It is not a map");
 	}
 
 	private static <T> T bind(MockEnvironment environment, String prefix, Class<T> type) {
