@@ -70,10 +70,13 @@ class StompApplication implements WebSocketMessageBrokerConfigurer {
 
 	private final int sendBufferBytes;
 
+	private final boolean extendsCloseTimeout;
+
 	StompApplication(Environment environment) {
 		this.isOrdered = environment.getProperty("test.ordered", Boolean.class, true);
 		this.preservesReceiveOrder = environment.getProperty("test.preserve-receive-order", Boolean.class, false);
 		this.sendBufferBytes = environment.getProperty("test.send-buffer", Integer.class, 32 << 20);
+		this.extendsCloseTimeout = environment.getProperty("test.extend-close-timeout", Boolean.class, true);
 	}
 
 	@Override
@@ -106,6 +109,9 @@ class StompApplication implements WebSocketMessageBrokerConfigurer {
 	@Override
 	public void configureWebSocketTransport(WebSocketTransportRegistration registry) {
 		registry.setSendBufferSizeLimit(this.sendBufferBytes);
+		if (this.extendsCloseTimeout) {
+			registry.addDecoratorFactory(CloseTimeoutDecorator::new);
+		}
 	}
 
 	/** Spring Boot offers this executor to the channels. */

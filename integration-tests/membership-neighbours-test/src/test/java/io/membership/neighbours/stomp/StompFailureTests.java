@@ -100,7 +100,7 @@ class StompFailureTests {
 		// The shutdown must not wait for the thread that Tomcat blocks in the stalled
 		// write
 		StompInstance receiver = this.cluster.start("shop", "test.ordered=" + isOrdered, "test.send-buffer=524288",
-				"spring.lifecycle.timeout-per-shutdown-phase=200ms");
+				"test.extend-close-timeout=false", "spring.lifecycle.timeout-per-shutdown-phase=200ms");
 		StompClient stalled = this.cluster.connect(receiver, "stalled", "/topic/x");
 		StompClient healthy = this.cluster.connect(receiver, "healthy", "/topic/x");
 		SharedInstances.eventually(() -> assertThat(receiver.subscriberCount("/topic/x")).isEqualTo(2));
