@@ -8,7 +8,10 @@ import java.util.List;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.security.crypto.password.NoOpPasswordEncoder;
+import org.springframework.security.crypto.password.PasswordEncoder;
 
 /**
  * An application that Prometheus scrapes. It can run in its own process, so that tests
@@ -24,6 +27,16 @@ class ScrapedApplication {
 
 	public static void main(String[] arguments) {
 		SpringApplication.run(ScrapedApplication.class, arguments);
+	}
+
+	/**
+	 * Avoids the default encoder, which runs BCrypt for each scrape. On a busy machine,
+	 * that takes longer than the scrape timeout.
+	 */
+	@Bean
+	@SuppressWarnings("deprecation") // The encoder is meant for tests
+	PasswordEncoder passwordEncoder() {
+		return NoOpPasswordEncoder.getInstance();
 	}
 
 	/**
