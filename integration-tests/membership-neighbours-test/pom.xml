@@ -130,6 +130,18 @@
 
 	<profiles>
 		<profile>
+			<!-- At full size, the STOMP tests encrypt gigabytes. Only the optimizing compiler uses the CPU's AES instructions. -->
+			<id>exhaustive</id>
+			<activation>
+				<property>
+					<name>tests.exhaustive</name>
+				</property>
+			</activation>
+			<properties>
+				<tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+			</properties>
+		</profile>
+		<profile>
 			<!-- Each Spring Boot Admin version requires a minimum Spring Boot version -->
 			<id>boot40</id>
 			<properties>
