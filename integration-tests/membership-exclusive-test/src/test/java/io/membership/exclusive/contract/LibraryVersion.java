@@ -27,6 +27,9 @@ enum LibraryVersion {
 	/** The release {@code d8db571c}, the first that has computed lock names. */
 	FIRST_WITH_COMPUTED_NAMES(loader("engines/07-d8db571", "autoconfigure-d8db571")),
 
+	/** The release {@code d215952f}, whose takeovers are late on a slow database. */
+	WITH_SLOW_TAKEOVER(loader("engines/08-d215952", "autoconfigure-d215952")),
+
 	/** The latest release. */
 	RELEASED(loader("membership-core", "membership-spring-boot-autoconfigure")),
 
