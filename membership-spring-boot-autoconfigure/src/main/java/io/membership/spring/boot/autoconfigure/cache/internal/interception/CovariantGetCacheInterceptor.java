@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
 
+import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheEntry;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.EvictionBroadcastingCache;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -30,7 +31,8 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 
 	private static final Logger logger = LoggerFactory.getLogger(CovariantGetCacheInterceptor.class);
 
-	private final Map<Cache, Object> proxies = new ConcurrentReferenceHashMap<>();
+	/** The caches of two tenants may be equal, so the key compares them by identity. */
+	private final Map<CacheEntry, Object> proxies = new ConcurrentReferenceHashMap<>();
 
 	/**
 	 * Matches a {@code getCache} method that returns a subtype of {@link Cache}. The
@@ -46,8 +48,10 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Object result = invocation.proceed();
-		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(cache.target(),
-				(target) -> createProxy(invocation.getMethod().getReturnType(), cache)) : result;
+		Class<?> type = invocation.getMethod().getReturnType();
+		return (result instanceof EvictionBroadcastingCache cache)
+				? this.proxies.computeIfAbsent(new CacheEntry(cache.target(), type), (any) -> createProxy(type, cache))
+				: result;
 	}
 
 	/**

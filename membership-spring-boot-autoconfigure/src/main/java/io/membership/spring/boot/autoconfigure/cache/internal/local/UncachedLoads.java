@@ -17,8 +17,8 @@ import org.springframework.cache.interceptor.CacheOperationInvoker.ThrowableWrap
 
 /**
  * Loads values without the cache, while an outdated load blocks their entry. Concurrent
- * readers share one call of the loader, unless an eviction came between them.
- * Thread-safe.
+ * readers share one call of the loader only where their cache would share it, and unless
+ * an eviction came between them. Thread-safe.
  */
 final class UncachedLoads {
 
@@ -27,33 +27,46 @@ final class UncachedLoads {
 	private final Map<List<Object>, CompletableFuture<?>> futures = new ConcurrentHashMap<>();
 
 	/**
-	 * Loads a value.
-	 * @param readers is equal for the readers that may share a load
+	 * Loads a value. As in the cache, a loader runs on its own reader's thread, and only
+	 * that reader gets its failure.
+	 * @param entry what the readers share, or {@code null} for a load of its own
 	 * @param evictionVersion the version of the entry's latest eviction
 	 */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> @Nullable T load(Object readers, Object key, long evictionVersion, Callable<T> loader) {
-		List<Object> id = List.of(readers, evictionVersion);
-		FutureTask<?> load = this.running.computeIfAbsent(id, (missing) -> new FutureTask<>(loader));
-		try {
-			load.run();
-			return (T) load.get();
-		}
-		catch (ExecutionException ex) {
-			throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new Cache.ValueRetrievalException(key, loader, ex);
-		}
-		finally {
-			this.running.remove(id, load);
+	<T> @Nullable T load(@Nullable CacheEntry entry, Object key, long evictionVersion, Callable<T> loader) {
+		FutureTask<T> own = new FutureTask<>(loader);
+		List<Object> id = List.of((entry != null) ? entry : own, evictionVersion);
+		while (true) {
+			FutureTask<?> earlier = this.running.putIfAbsent(id, own);
+			FutureTask<?> load = (earlier != null) ? earlier : own;
+			try {
+				if (earlier == null) {
+					own.run();
+				}
+				return (T) load.get();
+			}
+			catch (ExecutionException ex) {
+				if (earlier == null) {
+					throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
+				}
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new Cache.ValueRetrievalException(key, loader, ex);
+			}
+			finally {
+				this.running.remove(id, load);
+			}
 		}
 	}
 
 	/** Each reader gets its own future, so that it cannot cancel those of the others. */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> CompletableFuture<T> retrieve(CacheEntry entry, long evictionVersion, Supplier<CompletableFuture<T>> loader) {
+	<T> CompletableFuture<T> retrieve(@Nullable CacheEntry entry, long evictionVersion,
+			Supplier<CompletableFuture<T>> loader) {
+		if (entry == null) {
+			return loader.get();
+		}
 		List<Object> id = List.of(entry, evictionVersion);
 		CompletableFuture<CompletableFuture<T>> start = new CompletableFuture<>();
 		CompletableFuture<?> load = start.thenCompose(Function.identity())

@@ -290,6 +290,17 @@ class CacheEvictionEdgeCaseTests {
 	}
 
 	@Test
+	void covariantGetCacheKeepsEqualCachesOfTwoTenantsApart() {
+		TenantCacheManager tenants = new TenantCacheManager();
+		runnerWith(tenants).run((context) -> {
+			TenantCacheManager manager = context.getBean(TenantCacheManager.class);
+			manager.getCache("prices").put(1, "north");
+			tenants.current = new CacheThatIsEqualByName("prices");
+			assertThat(manager.getCache("prices").get(1)).isNull();
+		});
+	}
+
+	@Test
 	void proxyClassOfAManagerIsKnownAheadOfTime() {
 		BroadcastingCacheManagerPostProcessor processor = new BroadcastingCacheManagerPostProcessor(
 				new ListedCacheNames(List.of()), new DefaultListableBeanFactory());
@@ -364,6 +375,35 @@ class CacheEvictionEdgeCaseTests {
 		@Override
 		public ConcurrentMapCache getCache(String name) {
 			return (ConcurrentMapCache) super.getCache(name);
+		}
+
+	}
+
+	static class TenantCacheManager extends ConcurrentMapCacheManager {
+
+		ConcurrentMapCache current = new CacheThatIsEqualByName("prices");
+
+		@Override
+		public ConcurrentMapCache getCache(String name) {
+			return this.current;
+		}
+
+	}
+
+	static class CacheThatIsEqualByName extends ConcurrentMapCache {
+
+		CacheThatIsEqualByName(String name) {
+			super(name);
+		}
+
+		@Override
+		public boolean equals(Object other) {
+			return other instanceof CacheThatIsEqualByName cache && cache.getName().equals(getName());
+		}
+
+		@Override
+		public int hashCode() {
+			return getName().hashCode();
 		}
 
 	}
