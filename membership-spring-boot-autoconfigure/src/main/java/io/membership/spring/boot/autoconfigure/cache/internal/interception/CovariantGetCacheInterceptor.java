@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.util.Map;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheEntry;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheInspector;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.EvictionBroadcastingCache;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -31,7 +32,7 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 
 	private static final Logger logger = LoggerFactory.getLogger(CovariantGetCacheInterceptor.class);
 
-	/** The caches of two tenants may be equal, so the key compares them by identity. */
+	/** The caches of two tenants may be equal, so the key includes the native cache. */
 	private final Map<CacheEntry, Object> proxies = new ConcurrentReferenceHashMap<>();
 
 	/**
@@ -48,10 +49,9 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Object result = invocation.proceed();
-		Class<?> type = invocation.getMethod().getReturnType();
-		return (result instanceof EvictionBroadcastingCache cache)
-				? this.proxies.computeIfAbsent(new CacheEntry(cache.target(), type), (any) -> createProxy(type, cache))
-				: result;
+		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(
+				new CacheEntry(CacheInspector.nativeCacheOf(cache.target()), cache.target()),
+				(any) -> createProxy(invocation.getMethod().getReturnType(), cache)) : result;
 	}
 
 	/**

@@ -27,8 +27,7 @@ final class UncachedLoads {
 	private final Map<List<Object>, CompletableFuture<?>> futures = new ConcurrentHashMap<>();
 
 	/**
-	 * Loads a value. As in the cache, a loader runs on its own reader's thread, and only
-	 * that reader gets its failure.
+	 * Loads a value. A loader runs only on the thread of its own reader.
 	 * @param entry what the readers share, or {@code null} for a load of its own
 	 * @param evictionVersion the version of the entry's latest eviction
 	 */
@@ -36,27 +35,22 @@ final class UncachedLoads {
 	<T> @Nullable T load(@Nullable CacheEntry entry, Object key, long evictionVersion, Callable<T> loader) {
 		FutureTask<T> own = new FutureTask<>(loader);
 		List<Object> id = List.of((entry != null) ? entry : own, evictionVersion);
-		while (true) {
-			FutureTask<?> earlier = this.running.putIfAbsent(id, own);
-			FutureTask<?> load = (earlier != null) ? earlier : own;
-			try {
-				if (earlier == null) {
-					own.run();
-				}
-				return (T) load.get();
+		FutureTask<?> load = this.running.computeIfAbsent(id, (missing) -> own);
+		try {
+			if (load.equals(own)) {
+				own.run();
 			}
-			catch (ExecutionException ex) {
-				if (earlier == null) {
-					throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
-				}
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-				throw new Cache.ValueRetrievalException(key, loader, ex);
-			}
-			finally {
-				this.running.remove(id, load);
-			}
+			return (T) load.get();
+		}
+		catch (ExecutionException ex) {
+			throw new Cache.ValueRetrievalException(key, loader, ex.getCause());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new Cache.ValueRetrievalException(key, loader, ex);
+		}
+		finally {
+			this.running.remove(id, load);
 		}
 	}
 
