@@ -3,8 +3,7 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -18,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the turns of streams whose writes can block. A few threads serve all healthy
- * clients. While turns wait, a periodic check adds threads for those that are blocked,
- * and closes the slowest streams once the threads have reached their bound. Time is
- * counted in checks, so that a pause of the process makes no client look slow.
- * Thread-safe.
+ * clients. While turns wait, a periodic check adds threads for those that are blocked, up
+ * to a bound. Past the bound, turns wait in order. Time is counted in checks, so that a
+ * pause of the process makes no client look slow. Thread-safe.
+ * <p>
+ * A blocked write is never interrupted. Tomcat would fail its whole HTTP/2 connection,
+ * which can carry the healthy streams of a proxy.
  */
 final class BlockingWriters {
 
@@ -32,9 +33,7 @@ final class BlockingWriters {
 	/** Only a turn that has seen two checks has certainly lasted a whole interval. */
 	private static final int CHECKS_UNTIL_BLOCKED = 2;
 
-	private static final int CHECKS_UNTIL_EVICTION = 10;
-
-	private static final int MAX_EVICTIONS_PER_CHECK = 16;
+	private static final int CHECKS_UNTIL_BLOCKED_IF_RUNNABLE = 10;
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -43,10 +42,10 @@ final class BlockingWriters {
 	private final ErrorReporter errors = new ErrorReporter(() -> {
 	});
 
-	private final Deque<Turn> waiting = new ArrayDeque<>();
+	private final Deque<Runnable> waiting = new ArrayDeque<>();
 
-	/** The longest turn comes first. */
-	private final Map<Thread, Turn> running = new LinkedHashMap<>();
+	/** The number of checks when each thread began its turn. */
+	private final Map<Thread, Long> running = new HashMap<>();
 
 	private final BiConsumer<Duration, Runnable> timer;
 
@@ -67,9 +66,9 @@ final class BlockingWriters {
 	}
 
 	/** Queues a turn. A turn that throws an {@link Error} runs again. */
-	synchronized void execute(Client client, Runnable action) {
+	synchronized void execute(Runnable turn) {
 		scheduleCheck();
-		this.waiting.add(new Turn(client, action, this.checks));
+		this.waiting.add(turn);
 		startWorkers(1);
 	}
 
@@ -95,118 +94,55 @@ final class BlockingWriters {
 	}
 
 	private boolean runNext() {
-		Turn turn = take();
+		Runnable turn = take();
 		if (turn == null) {
 			return false;
 		}
 		try {
-			turn.action.run();
+			turn.run();
 		}
 		catch (Error ex) {
-			this.timer.accept(RETRY_DELAY, () -> execute(turn.client, turn.action));
+			this.timer.accept(RETRY_DELAY, () -> execute(turn));
 			throw ex;
 		}
 		return true;
 	}
 
-	private synchronized @Nullable Turn take() {
+	private synchronized @Nullable Runnable take() {
 		this.running.remove(Thread.currentThread());
-		// An interrupt concerns only the previous turn
+		// A filter or subscriber may have left an interrupt, which would fail the next
+		// write
 		Thread.interrupted();
-		Turn turn = this.waiting.peek();
-		if (turn == null) {
+		if (this.waiting.isEmpty()) {
 			this.workers--;
 			return null;
 		}
-		turn.since = this.checks;
-		this.running.put(Thread.currentThread(), turn);
+		this.running.put(Thread.currentThread(), this.checks);
 		return this.waiting.remove();
 	}
 
-	private void check() {
-		List<Client> slowest;
-		synchronized (this) {
-			this.isCheckScheduled = false;
-			this.checks++;
-			this.blocked = (int) this.running.entrySet()
-				.stream()
-				.filter((each) -> isBlocked(each.getKey(), each.getValue()))
-				.count();
-			if (this.waiting.isEmpty()) {
-				return;
-			}
+	private synchronized void check() {
+		this.isCheckScheduled = false;
+		this.checks++;
+		this.blocked = (int) this.running.entrySet()
+			.stream()
+			.filter((each) -> isBlocked(each.getKey(), this.checks - each.getValue()))
+			.count();
+		if (!this.waiting.isEmpty()) {
 			scheduleCheck();
 			startWorkers(this.waiting.size());
-			slowest = findClientsToEvict();
-		}
-		for (Client client : slowest) {
-			client.evict();
-			interrupt(client);
 		}
 	}
 
 	/** A runnable thread more likely waits for a processor than in native code. */
-	private boolean isBlocked(Thread thread, Turn turn) {
-		return hasLasted(turn, CHECKS_UNTIL_BLOCKED)
-				&& (thread.getState() != Thread.State.RUNNABLE || hasLasted(turn, CHECKS_UNTIL_EVICTION));
-	}
-
-	private List<Client> findClientsToEvict() {
-		if (this.running.size() < this.threads.getMaximumPoolSize()
-				|| !hasLasted(this.waiting.element(), CHECKS_UNTIL_EVICTION)) {
-			return List.of();
-		}
-		return this.running.values()
-			.stream()
-			.filter((turn) -> hasLasted(turn, CHECKS_UNTIL_EVICTION) && !turn.client.isClosed())
-			.limit(Math.min(this.waiting.size(), MAX_EVICTIONS_PER_CHECK))
-			.map((turn) -> turn.client)
-			.toList();
-	}
-
-	private boolean hasLasted(Turn turn, int count) {
-		return this.checks - turn.since >= count;
-	}
-
-	/** Makes a client's current write fail, if the server reacts to interrupts. */
-	private synchronized void interrupt(Client client) {
-		this.running.forEach((thread, turn) -> {
-			if (turn.client.equals(client)) {
-				thread.interrupt();
-			}
-		});
+	private static boolean isBlocked(Thread thread, long checksOfTurn) {
+		return checksOfTurn >= CHECKS_UNTIL_BLOCKED
+				&& (thread.getState() != Thread.State.RUNNABLE || checksOfTurn >= CHECKS_UNTIL_BLOCKED_IF_RUNNABLE);
 	}
 
 	/** Ends the threads after they have run the waiting turns. */
 	void shutdown() {
 		this.threads.shutdown();
-	}
-
-	/** The stream for which a turn writes. */
-	interface Client {
-
-		boolean isClosed();
-
-		/** Closes the stream, because others need its thread. */
-		void evict();
-
-	}
-
-	private static final class Turn {
-
-		private final Client client;
-
-		private final Runnable action;
-
-		/** The number of checks when the turn began to wait or to run. */
-		private long since;
-
-		Turn(Client client, Runnable action, long since) {
-			this.client = client;
-			this.action = action;
-			this.since = since;
-		}
-
 	}
 
 }

@@ -8,8 +8,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Publishes the messages that streams dropped, and the evicted streams. A topic's meter
- * appears with its first drop.
+ * Publishes the messages that streams dropped. A topic's meter appears with its first
+ * drop.
  */
 final class DroppedMessagesMeter implements OpenStreams.DropCounter, MeterBinder {
 
@@ -28,17 +28,6 @@ final class DroppedMessagesMeter implements OpenStreams.DropCounter, MeterBinder
 				.tag("topic", topic)
 				.register(registry)
 				.increment(messages);
-		}
-	}
-
-	@Override
-	public void addEvictedStream(String topic) {
-		for (MeterRegistry registry : this.registries) {
-			Counter.builder("membership.messaging.stream.evicted")
-				.description("Slow streams closed because all threads for blocking writes were in use")
-				.tag("topic", topic)
-				.register(registry)
-				.increment();
 		}
 	}
 

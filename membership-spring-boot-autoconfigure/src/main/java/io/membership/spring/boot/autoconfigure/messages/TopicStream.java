@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * steps: a <em>completed</em> stream receives nothing more, and its subscriber
  * <em>closes</em> it after taking the remaining items. Thread-safe.
  */
-final class TopicStream<T> implements BlockingWriters.Client {
+final class TopicStream<T> {
 
 	private static final Duration BURST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -72,7 +72,7 @@ final class TopicStream<T> implements BlockingWriters.Client {
 
 	/** Runs a turn of a subscriber whose writes can block. */
 	void executeBlocking(Runnable turn) {
-		this.streams.blockingWriters().execute(this, turn);
+		this.streams.blockingWriters().execute(turn);
 	}
 
 	/**
@@ -121,8 +121,7 @@ final class TopicStream<T> implements BlockingWriters.Client {
 		return this.buffer.poll();
 	}
 
-	@Override
-	public boolean isClosed() {
+	boolean isClosed() {
 		return this.isClosed;
 	}
 
@@ -157,12 +156,6 @@ final class TopicStream<T> implements BlockingWriters.Client {
 	void abandon() {
 		countDropped(this.buffer.clear());
 		close();
-	}
-
-	@Override
-	public void evict() {
-		this.streams.countEvicted(this.settings.name());
-		abandon();
 	}
 
 	/** Unsubscribes, and discards the buffer. */

@@ -3,12 +3,15 @@ package io.membership.spring.boot.autoconfigure.messages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,22 +36,39 @@ class BlockingWritersTests {
 	}
 
 	@Test
-	void blockedClientsGetFurtherThreadsAndStayOpen() {
-		List<StalledClient> clients = Stream.generate(() -> start(20)).limit(MAX_THREADS).toList();
-		assertThat(clients).noneMatch(StalledClient::isClosed);
+	void blockedClientsGetFurtherThreads() {
+		assertThat(occupyThreads(MAX_THREADS)).extracting((client) -> client.thread).doesNotHaveDuplicates();
 	}
 
 	@Test
-	void slowestClientIsClosedAtTheBound() {
-		List<StalledClient> clients = Stream.generate(() -> start(10)).limit(MAX_THREADS + 1).toList();
-		assertThat(clients).filteredOn(StalledClient::isClosed).containsExactly(clients.get(0));
+	void turnPastTheBoundWaitsAndNoWriteIsInterrupted() {
+		List<StalledClient> clients = occupyThreads(MAX_THREADS);
+		CompletableFuture<Boolean> ranAfterTheOthers = new CompletableFuture<>();
+		this.writers.execute(() -> ranAfterTheOthers.complete(this.end.getCount() == 0));
+		IntStream.range(0, 1000).forEach((check) -> runCheck());
+		this.end.countDown();
+		await().until(() -> ranAfterTheOthers.isDone() && clients.stream().allMatch((client) -> client.hasEnded));
+		assertThat(clients).noneMatch((client) -> client.wasInterrupted);
+		assertThat(ranAfterTheOthers).isCompletedWithValue(true);
+	}
+
+	@Test
+	void interruptThatATurnLeavesDoesNotReachTheNextTurn() {
+		occupyThreads(MAX_THREADS - 1);
+		CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
+		this.writers.execute(() -> {
+			this.writers.execute(() -> isInterrupted.complete(Thread.currentThread().isInterrupted()));
+			Thread.currentThread().interrupt();
+		});
+		runChecksUntil(isInterrupted::isDone);
+		assertThat(isInterrupted).isCompletedWithValue(false);
 	}
 
 	@Test
 	void turnsThatOnlyNeedAProcessorGetFurtherThreadsLate() {
 		AtomicInteger started = new AtomicInteger();
 		for (int i = 0; i < 5; i++) {
-			this.writers.execute(new StalledClient(), () -> {
+			this.writers.execute(() -> {
 				started.incrementAndGet();
 				while (this.end.getCount() > 0) {
 					Thread.onSpinWait();
@@ -62,40 +82,48 @@ class BlockingWritersTests {
 		await().until(() -> started.get() == 5);
 	}
 
-	private StalledClient start(int checks) {
+	private List<StalledClient> occupyThreads(int count) {
+		return Stream.generate(this::startStalledClient).limit(count).toList();
+	}
+
+	private StalledClient startStalledClient() {
 		StalledClient client = new StalledClient();
-		this.writers.execute(client, client::write);
-		for (int i = 0; i < checks && !this.timer.isEmpty(); i++) {
-			this.timer.remove().run();
-		}
-		await().until(() -> client.isWriting);
+		this.writers.execute(client::write);
+		runChecksUntil(() -> client.thread != null);
 		return client;
 	}
 
-	private final class StalledClient implements BlockingWriters.Client {
+	private void runChecksUntil(BooleanSupplier condition) {
+		await().pollInterval(Duration.ofMillis(1)).until(() -> {
+			runCheck();
+			return condition.getAsBoolean();
+		});
+	}
 
-		private volatile boolean isWriting;
+	private void runCheck() {
+		Runnable check = this.timer.poll();
+		if (check != null) {
+			check.run();
+		}
+	}
 
-		private volatile boolean isClosed;
+	private final class StalledClient {
+
+		private volatile @Nullable Thread thread;
+
+		private volatile boolean wasInterrupted;
+
+		private volatile boolean hasEnded;
 
 		void write() {
-			this.isWriting = true;
+			this.thread = Thread.currentThread();
 			try {
 				BlockingWritersTests.this.end.await();
 			}
 			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
+				this.wasInterrupted = true;
 			}
-		}
-
-		@Override
-		public boolean isClosed() {
-			return this.isClosed;
-		}
-
-		@Override
-		public void evict() {
-			this.isClosed = true;
+			this.hasEnded = true;
 		}
 
 	}
