@@ -17,8 +17,8 @@ import org.springframework.cache.interceptor.CacheOperationInvoker.ThrowableWrap
 
 /**
  * Loads values without the cache, while an outdated load blocks their entry. Concurrent
- * readers share one call of the loader only where their cache would share it, and unless
- * an eviction came between them. Thread-safe.
+ * readers share one call of the loader, unless an eviction came between them.
+ * Thread-safe.
  */
 final class UncachedLoads {
 
@@ -28,13 +28,13 @@ final class UncachedLoads {
 
 	/**
 	 * Loads a value. A loader runs only on the thread of its own reader.
-	 * @param entry what the readers share, or {@code null} for a load of its own
+	 * @param readers is equal for the readers that may share a load
 	 * @param evictionVersion the version of the entry's latest eviction
 	 */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> @Nullable T load(@Nullable CacheEntry entry, Object key, long evictionVersion, Callable<T> loader) {
+	<T> @Nullable T load(Object readers, Object key, long evictionVersion, Callable<T> loader) {
 		FutureTask<T> own = new FutureTask<>(loader);
-		List<Object> id = List.of((entry != null) ? entry : own, evictionVersion);
+		List<Object> id = List.of(readers, evictionVersion);
 		FutureTask<?> load = this.running.computeIfAbsent(id, (missing) -> own);
 		try {
 			if (load.equals(own)) {
@@ -56,11 +56,7 @@ final class UncachedLoads {
 
 	/** Each reader gets its own future, so that it cannot cancel those of the others. */
 	@SuppressWarnings("unchecked") // a cache cannot check its value types
-	<T> CompletableFuture<T> retrieve(@Nullable CacheEntry entry, long evictionVersion,
-			Supplier<CompletableFuture<T>> loader) {
-		if (entry == null) {
-			return loader.get();
-		}
+	<T> CompletableFuture<T> retrieve(CacheEntry entry, long evictionVersion, Supplier<CompletableFuture<T>> loader) {
 		List<Object> id = List.of(entry, evictionVersion);
 		CompletableFuture<CompletableFuture<T>> start = new CompletableFuture<>();
 		CompletableFuture<?> load = start.thenCompose(Function.identity())
