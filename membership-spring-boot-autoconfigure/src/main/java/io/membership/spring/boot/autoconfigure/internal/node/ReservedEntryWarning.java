@@ -1,9 +1,9 @@
 package io.membership.spring.boot.autoconfigure.internal.node;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.Membership;
 import org.slf4j.Logger;
@@ -23,22 +23,20 @@ final class ReservedEntryWarning {
 
 	/** Watches a node that has only its configured entries so far. */
 	static void watch(Membership node) {
-		Map<String, Object> configured = new ConcurrentHashMap<>();
-		RESERVED.forEach((key) -> configured.compute(key, (any, none) -> node.myself().payload().get(key)));
-		if (configured.isEmpty()) {
-			return;
+		Map<String, Object> configured = new HashMap<>(node.myself().payload());
+		configured.keySet().retainAll(RESERVED);
+		if (!configured.isEmpty()) {
+			node.subscribe((event) -> node.myself().payload().forEach((key, value) -> {
+				// Features write lists and maps, whereas a refresh writes text
+				if ((value instanceof List || value instanceof Map) && !value.equals(configured.get(key))
+						&& configured.remove(key) != null) {
+					logger.warn(
+							"A configured metadata entry has been replaced, and a feature uses its name: key={}. "
+									+ "Rename the entry in 'membership.payload' or in the MembershipPayloadCustomizer.",
+							key);
+				}
+			}));
 		}
-		node.subscribe((event) -> configured.forEach((key, original) -> {
-			Object value = node.myself().payload().get(key);
-			// Features write lists and maps, whereas a refresh writes text
-			if ((value instanceof List || value instanceof Map) && !value.equals(original)) {
-				configured.remove(key);
-				logger.warn(
-						"A configured metadata entry has been replaced, and a feature uses its name: key={}. "
-								+ "Rename the entry in 'membership.payload' or in the MembershipPayloadCustomizer.",
-						key);
-			}
-		}));
 	}
 
 }
