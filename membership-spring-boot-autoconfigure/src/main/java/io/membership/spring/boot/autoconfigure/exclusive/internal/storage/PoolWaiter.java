@@ -55,19 +55,20 @@ final class PoolWaiter {
 
 	private void await() {
 		Connection pooled = null;
-		boolean isConnected = false;
+		boolean isSpare = false;
 		try {
 			pooled = this.pool.getConnection();
 			// Spring's lazy proxy asks the pool only at such a call
 			pooled.getNetworkTimeout();
-			isConnected = true;
+			// The application keeps the last one, which the pool cannot replace now
+			isSpare = new PoolBypass(this.pool, null, null).hasAtLeast(2);
 		}
 		catch (Throwable ex) {
 			logger.debug("The pool has not served a connection", ex);
 		}
 		synchronized (this) {
 			this.thread = null;
-			if (isConnected && this.isWanted) {
+			if (isSpare && this.isWanted) {
 				this.served = pooled;
 				return;
 			}

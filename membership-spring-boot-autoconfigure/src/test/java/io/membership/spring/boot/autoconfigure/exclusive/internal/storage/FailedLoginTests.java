@@ -2,13 +2,12 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -68,10 +67,7 @@ class FailedLoginTests {
 
 	private final DelegatingDataSource wrapper = new DelegatingDataSource(this.observed);
 
-	private final AtomicLong nanoTime = new AtomicLong();
-
-	private final LeaseStorage storage = new LeaseStorage(this.wrapper, () -> VirtualTimeDatabase.SETTINGS,
-			this.nanoTime::get);
+	private final LeaseStorage storage = new LeaseStorage(this.wrapper, () -> VirtualTimeDatabase.SETTINGS, () -> 0);
 
 	private Connection ofTheApplication;
 
@@ -104,13 +100,20 @@ class FailedLoginTests {
 		assertConnected();
 	}
 
+	/** A driver that demands a primary reports a read-only server as unreachable. */
 	@Test
-	void poolAlsoServesAfterAReadOnlyPeriod() throws SQLException {
+	void readOnlyPeriodTakesNoConnectionFromTheApplication() throws SQLException {
 		assertThatException().isThrownBy(() -> this.storage.prepare(this.readOnly, SESSION)).isSameAs(this.readOnly);
+		this.ofTheApplication.close();
+		await().during(Duration.ofMillis(200)).until(this.waiters::isEmpty);
+	}
+
+	@Test
+	void lastConnectionOfThePoolIsLeftToTheApplication() throws SQLException {
+		failToReconnect();
+		this.pool.setMaximumPoolSize(2);
 		serve();
-		this.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(2));
-		this.storage.prepare(this.readOnly, SESSION);
-		assertConnected();
+		assertThat(borrowed()).isZero();
 	}
 
 	@Test
