@@ -1,0 +1,145 @@
+package io.membership.exclusive.simulation;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.membership.exclusive.simulation.Simulation.Result;
+import io.membership.exclusive.simulation.check.Promise;
+import io.membership.exclusive.simulation.scenario.Scenario;
+import io.membership.exclusive.simulation.scenario.ScenarioGenerator;
+import io.membership.testsupport.PostgreSqlServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import org.springframework.core.io.ClassPathResource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs exclusive jobs in the simulator. Each longer build tries more seeds. */
+class JobSimulationTests {
+
+	/** Keeps the seeds of different values of {@code tests.seed-variant} apart. */
+	private static final long FIRST_SEED = 1 + 1_000_000 * Long.getLong("tests.seed-variant", 0);
+
+	private static final boolean IS_EXHAUSTIVE = Boolean.getBoolean("tests.exhaustive");
+
+	private final Simulator onH2 = new Simulator(Build.named(Build.CURRENT), null);
+
+	@Test
+	void scenarioRepeatsItsTraceFromItsText() {
+		Scenario scenario = ScenarioGenerator.generate(FIRST_SEED + 2);
+		Result first = runAndVerify(this.onH2, scenario);
+		Result second = this.onH2.run(parse(scenario.toString()));
+		assertThat(first.journal().runs).isNotEmpty();
+		assertThat(second.trace().sqlHash()).isEqualTo(first.trace().sqlHash());
+	}
+
+	@Tag("sweep")
+	@ParameterizedTest
+	@MethodSource("seeds")
+	void promisesHold(long seed) {
+		runAndVerify(this.onH2, ScenarioGenerator.generate(seed));
+	}
+
+	static LongStream seeds() {
+		return Boolean.getBoolean("tests.all-seeds") ? LongStream.range(FIRST_SEED, FIRST_SEED + 20)
+				: LongStream.of(FIRST_SEED + 3, FIRST_SEED + 4);
+	}
+
+	@ParameterizedTest
+	@MethodSource("regressions")
+	void regressionDoesNotReturn(String scenario) {
+		assertThat(runAndVerify(this.onH2, parse(scenario)).journal().incidents.stream()).as("the faults that began")
+			.hasSizeGreaterThanOrEqualTo(parse(scenario).faults().size());
+	}
+
+	static Stream<String> regressions() throws IOException {
+		return new ClassPathResource("regressions.txt", JobSimulationTests.class)
+			.getContentAsString(StandardCharsets.UTF_8)
+			.lines()
+			.filter((line) -> !line.isBlank() && !line.startsWith("#"));
+	}
+
+	@Test
+	@Tag("slow")
+	@Tag("exhaustive")
+	void promisesHoldForOneSimulatedDay() {
+		long millis = 0;
+		for (long seed = FIRST_SEED; millis < Duration.ofDays(1).toMillis(); seed++) {
+			millis += runAndVerify(this.onH2, ScenarioGenerator.generate(seed)).journal().now();
+		}
+	}
+
+	@Test
+	@Tag("slow")
+	void promisesHoldOnPostgreSql() throws Exception {
+		try (PostgreSqlServer server = PostgreSqlServer.create()) {
+			server.start();
+			Simulator simulator = new Simulator(Build.named(Build.CURRENT), JobSimulatorMain.urlOf(server));
+			LongStream.range(FIRST_SEED + 1, FIRST_SEED + (IS_EXHAUSTIVE ? 41 : 4))
+				.forEach((seed) -> runAndVerify(simulator, ScenarioGenerator.generate(seed)));
+			regressions().forEach((scenario) -> runAndVerify(simulator, parse(scenario)));
+		}
+	}
+
+	/** Release 8 did not count a slow database's time toward a lost holder's lease. */
+	@Test
+	@Tag("slow")
+	void failureIsExplainedWithTheFewestFaults() {
+		Simulator release8 = new Simulator(Build.named(release8()), null);
+		Result result = release8.run(parse(lateTakeover("host-clock:c:5000:1000:300,")));
+		assertThat(result.verdict().broken()).containsOnlyKeys(Promise.TAKEOVER_TIMES);
+		assertThat(release8.explain(result, true)).last()
+			.asString()
+			.contains(".ci/simulate-jobs " + lateTakeover("") + " build=");
+	}
+
+	@Test
+	@Tag("slow")
+	void comparisonShowsEqualTracesOrElseTheFigures() throws Exception {
+		assertThat(compareWith(Build.CURRENT))
+			.containsExactly("The SQL traces are equal in 1 of 1 scenarios, and the logs in 1.");
+		assertThat(compareWith(release8())).anyMatch((line) -> line.startsWith("The SQL traces are equal in 0 of 1"))
+			.anyMatch((line) -> line.startsWith("statements for each run"))
+			.anyMatch((line) -> line.startsWith("missed trigger times"))
+			.anyMatch((line) -> line.startsWith("takeover after lost-host, slow database"));
+	}
+
+	private static String lateTakeover(String furtherFault) {
+		return "timing=1 instances=2 jobs=cron settings= faults=" + furtherFault
+				+ "slow:all:20000:120000:1000,lost-host:run-begins:45000:80000";
+	}
+
+	private static String release8() {
+		return Build.RELEASES.resolve("engines/08-d215952.jar") + File.pathSeparator
+				+ Build.RELEASES.resolve("autoconfigure-d215952.jar");
+	}
+
+	private static List<String> compareWith(String build) throws Exception {
+		List<String> arguments = new ArrayList<>(List.of(lateTakeover("").split(" ", -1)));
+		arguments.add("compare=" + build);
+		List<String> output = new ArrayList<>();
+		assertThat(new JobSimulatorMain(arguments, output::add).run()).isTrue();
+		return output;
+	}
+
+	private static Scenario parse(String text) {
+		return Scenario.DEFAULT.with(JobSimulatorMain.parse(List.of(text.split(" ", -1))));
+	}
+
+	private static Result runAndVerify(Simulator simulator, Scenario scenario) {
+		Result result = simulator.run(scenario);
+		assertThat(result.verdict().broken()).withFailMessage(() -> String.join("\n", simulator.explain(result, true)))
+			.isEmpty();
+		return result;
+	}
+
+}

@@ -1,0 +1,35 @@
+package io.membership.exclusive.simulation.check;
+
+import io.membership.exclusive.simulation.journal.Journal;
+import io.membership.exclusive.simulation.scenario.JobKind;
+import io.membership.exclusive.simulation.scenario.Setting;
+
+/**
+ * Runs all checks. None may be loosened to make a scenario pass: correct the library, or
+ * state the limit in the manual and let the check follow that text.
+ */
+public final class Checks {
+
+	private Checks() {
+	}
+
+	public static Verdict verify(Journal journal) {
+		Verdict verdict = new Verdict();
+		new SessionCheck(journal, verdict).verify();
+		new TakeoverCheck(journal, verdict).verify();
+		new LogCheck(journal, verdict).verify();
+		for (JobKind job : journal.scenario.jobs()) {
+			for (String lock : job.locks()) {
+				new ExclusionCheck(journal, verdict, job, lock).verify();
+				new CallCheck(journal, verdict, job, lock).verify();
+				new RecoveryCheck(journal, verdict, job, lock).verify();
+			}
+			if (!journal.scenario.has(Setting.NO_HISTORY) && job != JobKind.COMPUTED) {
+				new OutcomeCheck(journal, verdict, job).verify();
+				new ScheduleCheck(journal, verdict, job).verify();
+			}
+		}
+		return verdict;
+	}
+
+}

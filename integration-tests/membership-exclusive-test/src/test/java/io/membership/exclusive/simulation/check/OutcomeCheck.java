@@ -1,0 +1,168 @@
+package io.membership.exclusive.simulation.check;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.membership.exclusive.simulation.journal.Incident;
+import io.membership.exclusive.simulation.journal.Journal;
+import io.membership.exclusive.simulation.journal.Run;
+import io.membership.exclusive.simulation.journal.RunRow;
+import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.JobKind;
+import io.membership.exclusive.simulation.scenario.JobKind.Trait;
+import io.membership.exclusive.simulation.scenario.Setting;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Compares the recorded runs of one job with what has happened, by the table of failures.
+ */
+record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
+
+	/** The time in which an ended run's outcome is stored. */
+	private static final long STORE_MILLIS = 2000;
+
+	void verify() {
+		List<Run> unmatched = new ArrayList<>(this.journal.runsOf(this.job.lock()));
+		List<RunRow> rows = this.journal.rowsOf(this.job.lock());
+		for (int i = 0; i < rows.size(); i++) {
+			RunRow row = rows.get(i);
+			Run run = unmatched.stream().filter((each) -> isRecordedAs(each, row)).findFirst().orElse(null);
+			unmatched.remove(run);
+			if (!this.journal.mayHaveLostCommits(row.started(), Math.max(row.started(), row.ended()))) {
+				verifyOutcome(row, run);
+				verifySuccessor(rows.subList(0, i + 1), (i + 1 < rows.size()) ? rows.get(i + 1) : null);
+			}
+		}
+		boolean hasLostRows = this.journal.incidents.any(0, Journal.NEVER, FaultKind.LOST_COMMITS);
+		for (Run run : unmatched) {
+			this.verdict.require(Promise.RUN_IS_REPORTED, hasLostRows && run.begin < this.journal.recoveredAt(),
+					"No row records", run);
+		}
+	}
+
+	private static boolean isRecordedAs(Run run, RunRow row) {
+		return row.epoch() == run.epoch && row.trigger() == run.trigger && row.attempt() == run.attempt;
+	}
+
+	/** The run is {@code null} if its start was stored, but its code was never called. */
+	private void verifyOutcome(RunRow row, @Nullable Run run) {
+		if (row.outcome() == null) {
+			long end = (run != null) ? run.until() : row.started();
+			this.verdict.require(Promise.RUN_IS_REPORTED, end > this.journal.now() - STORE_MILLIS, row,
+					"has no outcome:", run);
+			return;
+		}
+		boolean hasCommitted = run != null && !run.commits.isEmpty();
+		// A loop's row also has the commits of its earlier calls
+		this.verdict.require(Promise.RUN_IS_REPORTED,
+				row.isCommitted() == hasCommitted || (this.job == JobKind.LOOP && row.isCommitted()), row,
+				"is wrong about the commits of", run);
+		this.verdict.require(Promise.TABLE_OF_FAILURES, (run != null) ? describes(row, run) : isUncalled(row), row,
+				"does not describe", run);
+		if (row.isInterrupted() && !row.hasReason("time-limit")) {
+			// The database's clock may have been off
+			long until = (run != null) ? Math.max(run.begin, Math.min(run.until(), row.ended())) : row.ended();
+			this.verdict.require(Promise.TABLE_OF_FAILURES, !this.journal.isCalm(row.started(), until + 15_000),
+					"No fault explains", row);
+		}
+		if (row.isCompleted() && this.job.has(Trait.CHECKS_LEASE)) {
+			long commits = this.journal.runsOf(row.lock())
+				.stream()
+				.filter((each) -> each.trigger == row.trigger())
+				.mapToLong((each) -> each.commits.size())
+				.sum();
+			this.verdict.require(Promise.RUN_IS_REPORTED, commits == this.job.steps(), row, "follows", commits,
+					"steps");
+		}
+	}
+
+	private boolean isUncalled(RunRow row) {
+		return row.hasReason("holder-gone") || (row.isFailed() && this.job.schedule().isUnscheduled());
+	}
+
+	private boolean describes(RunRow row, Run run) {
+		boolean isStopping = run.instance.stoppingAt <= run.until();
+		boolean hasThrown = run.result == Run.Result.OWN_EXCEPTION || run.result == Run.Result.OTHER_EXCEPTION;
+		if (row.isCompleted()) {
+			return run.result == Run.Result.DONE;
+		}
+		if (row.isFailed()) {
+			// The caller of an unscheduled run has got the exception
+			return this.job.schedule().isUnscheduled() ? hasThrown && run.commits.isEmpty() == !row.isCommitted()
+					: (run.result == Run.Result.OWN_EXCEPTION && !isStopping) || isRefusedByDatabase(run);
+		}
+		boolean isLoopCutShort = this.job == JobKind.LOOP && row.hasReason("shutdown", "lease-lost");
+		return isLoopCutShort || switch (String.valueOf(row.reason())) {
+			case "stopped-for-shutdown" -> isStopping && run.wasAskedToStop();
+			case "stopped" -> run.wasAskedToStop();
+			case "shutdown" -> run.instance.stoppingAt <= run.until() + STORE_MILLIS && hasThrown;
+			case "lease-lost", "no-connection" -> hasThrown;
+			case "time-limit" -> run.hasExpiredAt(run.until() + 10);
+			// An instance that keeps running stores the real outcome
+			case "holder-gone" -> run.instance.endedAt != Journal.NEVER || mayReuseRows();
+			default -> false;
+		};
+	}
+
+	private boolean isRefusedByDatabase(Run run) {
+		return run.result == Run.Result.OTHER_EXCEPTION
+				&& this.journal.incidents.any(run.begin, run.end, FaultKind.READ_ONLY);
+	}
+
+	/** A later run may have reused the row before the former holder has returned. */
+	private boolean mayReuseRows() {
+		return this.journal.scenario.has(Setting.SHORT_HISTORY);
+	}
+
+	/** Checks the last column of the table of failures. */
+	private void verifySuccessor(List<RunRow> upToRow, @Nullable RunRow next) {
+		RunRow row = upToRow.get(upToRow.size() - 1);
+		long usedRetries = upToRow.subList(0, upToRow.size() - 1)
+			.stream()
+			.filter((each) -> each.trigger() == row.trigger() && !each.hasReason("stopped-for-shutdown"))
+			.count();
+		boolean hasRetry = usedRetries < 1 || row.hasReason("stopped-for-shutdown");
+		boolean isSafe = !row.isCommitted() || this.job.has(Trait.RESUMABLE)
+				|| row.hasReason("stopped", "stopped-for-shutdown");
+		boolean isRepeatable = row.isInterrupted() && !row.hasReason("time-limit") && isSafe && hasRetry
+				&& this.job != JobKind.NO_CATCH_UP && !this.job.schedule().isUnscheduled();
+		if (next == null || this.job == JobKind.LOOP) {
+			return;
+		}
+		// A former holder can store its real outcome after the next one has decided
+		boolean wasOrphan = this.journal.tenure(row.lock(), row.epoch(), Journal.NEVER)
+			.filter((tenure) -> tenure.session.endedAt() <= tenure.until)
+			.isPresent() && next.epoch() != row.epoch();
+		if (next.attempt() > 1) {
+			boolean wasRepeatable = wasOrphan && usedRetries < 1 && this.job != JobKind.NO_CATCH_UP
+					&& !this.job.schedule().isUnscheduled() && (!row.isCommitted() || this.job.has(Trait.RESUMABLE));
+			this.verdict.require(Promise.TABLE_OF_FAILURES, (isRepeatable || wasRepeatable)
+					&& next.trigger() == row.trigger() && next.attempt() == row.attempt() + 1, next, "repeats", row);
+		}
+		else if (isRepeatable) {
+			this.verdict.require(Promise.TABLE_OF_FAILURES,
+					wasOrphan && row.hasReason("stopped", "stopped-for-shutdown"), next, "does not repeat", row);
+		}
+		else if (row.isInterrupted()) {
+			verifyWarning(row, next);
+		}
+	}
+
+	private void verifyWarning(RunRow row, RunRow next) {
+		String time = "scheduledFor=" + Instant.ofEpochMilli(Journal.ORIGIN + row.trigger()) + " ";
+		boolean isLogged = this.journal.logOf(row.lock(), Level.WARN)
+			.anyMatch((line) -> line.text().contains(time) && line.text().contains("interrupted"));
+		this.verdict.require(Promise.ABANDONED_RUN_IS_LOGGED, isLogged || this.journal.incidents
+			.any(row.started() - 15_000, next.started() + 15_000, OutcomeCheck::mayLoseAnswer), "No warning reports",
+				row);
+	}
+
+	/** The warning follows the answer to the statement that stores the outcome. */
+	private static boolean mayLoseAnswer(Incident incident) {
+		return incident.kind == FaultKind.LOST_ANSWERS || incident.kind == FaultKind.BLACK_HOLE
+				|| (incident.kind.isSlowness() && incident.size >= 3000);
+	}
+
+}

@@ -1,0 +1,46 @@
+package io.membership.exclusive.simulation.journal;
+
+import io.membership.exclusive.simulation.scenario.Fault;
+import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.Names;
+import org.jspecify.annotations.Nullable;
+
+/** A fault that has begun, with its actual time and victim. */
+public final class Incident {
+
+	public final FaultKind kind;
+
+	/** The instance that ran on the node when it began, or {@code null} for all nodes. */
+	public final @Nullable Instance victim;
+
+	public final long size;
+
+	public final long from;
+
+	/** It is {@link Journal#NEVER} until a shutdown or a deployment has ended. */
+	public long until;
+
+	public Incident(FaultKind kind, @Nullable Instance victim, long size, long from, long until) {
+		this.kind = kind;
+		this.victim = victim;
+		this.size = size;
+		this.from = from;
+		this.until = until;
+	}
+
+	public boolean affects(int node) {
+		return this.victim == null || this.victim.node == node;
+	}
+
+	public boolean overlaps(long begin, long end) {
+		return this.from <= end && this.until > begin;
+	}
+
+	@Override
+	public String toString() {
+		return Names.of(this.kind) + " of " + ((this.victim != null) ? this.victim : Fault.nameOfNode(Fault.ALL))
+				+ " from " + this.from + ((this.until != Journal.NEVER) ? " to " + this.until : "")
+				+ ((this.size != 0) ? ", size " + this.size : "");
+	}
+
+}
