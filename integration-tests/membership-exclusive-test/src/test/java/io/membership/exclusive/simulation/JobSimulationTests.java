@@ -95,7 +95,7 @@ class JobSimulationTests {
 	@Tag("slow")
 	void failureIsExplainedWithTheFewestFaults() {
 		Simulator release8 = new Simulator(Build.named(release8()), null);
-		Result result = release8.run(parse(lateTakeover("host-clock:c:5000:1000:300,")));
+		Result result = release8.run(parse(lateTakeover("pause:b:200000:1000,")));
 		assertThat(result.verdict().broken()).containsOnlyKeys(Promise.TAKEOVER_TIMES);
 		assertThat(release8.explain(result, true)).last()
 			.asString()

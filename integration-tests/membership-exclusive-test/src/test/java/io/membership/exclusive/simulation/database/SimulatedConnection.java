@@ -57,64 +57,63 @@ final class SimulatedConnection implements InvocationHandler {
 
 	@Override
 	public @Nullable Object invoke(Object self, Method method, Object[] arguments) throws Throwable {
-		switch (method.getName()) {
-			case "toString", "hashCode":
-				return Proxies.forward(this, method, arguments);
-			case "equals":
-				return self == arguments[0];
-			case "isClosed":
-				return this.isClosedInClient;
-			case "isWrapperFor":
-				return false;
-			case "unwrap":
-				return self;
-			case "close", "abort":
+		return switch (method.getName()) {
+			case "toString", "hashCode" -> Proxies.forward(this, method, arguments);
+			case "equals" -> self == arguments[0];
+			case "isClosed" -> this.isClosedInClient;
+			case "isWrapperFor" -> false;
+			case "unwrap" -> self;
+			case "isValid" -> isValid((int) arguments[0]);
+			case "close", "abort" -> {
 				closeInClient();
-				return null;
-			case "isValid":
-				return isValid((int) arguments[0]);
-			default:
-				checkOpen();
-				return invokeWhileOpen(self, method, arguments);
-		}
+				yield null;
+			}
+			default -> invokeWhileOpen(self, method, arguments);
+		};
 	}
 
 	private @Nullable Object invokeWhileOpen(Object self, Method method, Object[] arguments) throws Throwable {
-		switch (method.getName()) {
-			case "prepareStatement":
-				return Proxies.create(PreparedStatement.class, statement((String) arguments[0]));
-			case "createStatement":
-				return Proxies.create(PreparedStatement.class, statement("SELECT 1"));
-			case "commit":
-				statement("COMMIT").send(this.networkTimeout);
-				return null;
-			case "rollback":
-				statement("ROLLBACK").send(this.networkTimeout);
-				return null;
-			case "getMetaData":
-				// The library finds the physical connection this way, in order to abort
-				// it
-				DatabaseMetaData metaData = this.real.getMetaData();
-				return Proxies.create(DatabaseMetaData.class,
-						(proxy, asked, values) -> asked.getName().equals("getConnection") ? self
-								: Proxies.forward(metaData, asked, values));
-			case "getAutoCommit":
-				return this.isAutoCommit;
-			case "setAutoCommit":
-				if (this.writer != null) {
-					// JDBC commits an open transaction here
-					statement("COMMIT").send(this.networkTimeout);
-				}
-				this.isAutoCommit = (boolean) arguments[0];
-				return this.isClosedInServer ? null : Proxies.forward(this.real, method, arguments);
-			case "getNetworkTimeout":
-				return this.networkTimeout;
-			case "setNetworkTimeout":
-				this.networkTimeout = (int) arguments[1];
-				return null;
-			default:
-				return Proxies.forward(this.real, method, arguments);
+		checkOpen();
+		return switch (method.getName()) {
+			case "prepareStatement" -> Proxies.create(PreparedStatement.class, statement((String) arguments[0]));
+			case "createStatement" -> Proxies.create(PreparedStatement.class, statement("SELECT 1"));
+			case "getMetaData" -> metaData(self);
+			case "getAutoCommit" -> this.isAutoCommit;
+			case "getNetworkTimeout" -> this.networkTimeout;
+			case "commit", "rollback", "setAutoCommit", "setNetworkTimeout" -> {
+				change(method.getName(), arguments);
+				yield null;
+			}
+			default -> Proxies.forward(this.real, method, arguments);
+		};
+	}
+
+	private void change(String method, Object[] arguments) throws SQLException {
+		switch (method) {
+			case "commit" -> statement("COMMIT").send(this.networkTimeout);
+			case "rollback" -> statement("ROLLBACK").send(this.networkTimeout);
+			case "setAutoCommit" -> setAutoCommit((boolean) arguments[0]);
+			default -> this.networkTimeout = (int) arguments[1];
 		}
+	}
+
+	private void setAutoCommit(boolean isOn) throws SQLException {
+		if (this.writer != null) {
+			// JDBC commits an open transaction here
+			statement("COMMIT").send(this.networkTimeout);
+		}
+		this.isAutoCommit = isOn;
+		if (!this.isClosedInServer) {
+			this.real.setAutoCommit(isOn);
+		}
+	}
+
+	/** The library finds the physical connection through it, in order to abort that. */
+	private DatabaseMetaData metaData(Object self) throws SQLException {
+		DatabaseMetaData actual = this.real.getMetaData();
+		return Proxies.create(DatabaseMetaData.class,
+				(proxy, method, arguments) -> method.getName().equals("getConnection") ? self
+						: Proxies.forward(actual, method, arguments));
 	}
 
 	private SimulatedStatement statement(String text) {

@@ -3,7 +3,6 @@ package io.membership.exclusive.simulation.runtime;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.CountDownLatch;
@@ -34,9 +33,9 @@ public final class Scheduler {
 
 	private final PriorityQueue<WakeUp> wakeUps = new PriorityQueue<>();
 
-	private final Map<Thread, Task> tasks = new IdentityHashMap<>();
+	private final IdentityHashMap<Thread, Task> tasks = new IdentityHashMap<>();
 
-	private final Map<Object, List<Task>> waiters = new IdentityHashMap<>();
+	private final IdentityHashMap<Object, List<Task>> waiters = new IdentityHashMap<>();
 
 	private final List<SimulatedProcess> processes = new ArrayList<>();
 

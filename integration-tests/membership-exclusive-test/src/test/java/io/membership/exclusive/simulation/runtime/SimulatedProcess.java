@@ -3,7 +3,6 @@ package io.membership.exclusive.simulation.runtime;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
@@ -26,7 +25,7 @@ public final class SimulatedProcess {
 	/** The monotonic clocks of two processes have nothing in common. */
 	final long nanoOffset;
 
-	final Map<Object, SimulatedLock> monitors = new IdentityHashMap<>();
+	final IdentityHashMap<Object, SimulatedLock> monitors = new IdentityHashMap<>();
 
 	final List<Task> tasks = new ArrayList<>();
 
