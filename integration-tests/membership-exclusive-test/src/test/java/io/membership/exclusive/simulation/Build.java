@@ -1,9 +1,11 @@
 package io.membership.exclusive.simulation;
 
 import java.io.File;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,8 +44,21 @@ record Build(String name, ClassLoader loader) {
 			case CURRENT -> List.of();
 			case RELEASE -> List.of(RELEASES.resolve("membership-core.jar"),
 					RELEASES.resolve("membership-spring-boot-autoconfigure.jar"));
-			default -> Stream.of(name.split(File.pathSeparator, -1)).map(Path::of).toList();
+			default -> checked(Stream.of(name.split(File.pathSeparator, -1)).map(Path::of).toList());
 		};
+	}
+
+	/** With a wrong path, the current classes would run, and equal themselves. */
+	private static List<Path> checked(List<Path> entries) {
+		try (URLClassLoader alone = new URLClassLoader(entries.stream().map(Build::toUrl).toArray(URL[]::new), null)) {
+			if (alone.findResource("io/membership/spring/boot/autoconfigure/exclusive/") == null) {
+				throw new IllegalArgumentException("The build " + entries + " has no class of exclusive jobs");
+			}
+			return entries;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	private static URL toUrl(Path entry) {

@@ -67,7 +67,9 @@ final class FaultInjector {
 			else {
 				this.atPoints.add(fault);
 				this.scheduler.await(fault, () -> !this.atPoints.contains(fault), POINT_TIMEOUT_MILLIS * 1_000_000);
-				this.atPoints.remove(fault);
+				if (this.atPoints.remove(fault)) {
+					this.trace.print("FAULT", () -> fault + " is dropped, because no instance has passed its point");
+				}
 			}
 			this.pending--;
 		});

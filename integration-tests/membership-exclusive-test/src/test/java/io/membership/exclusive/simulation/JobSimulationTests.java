@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.io.ClassPathResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Runs exclusive jobs in the simulator. Each longer build tries more seeds. */
 class JobSimulationTests {
@@ -111,6 +112,11 @@ class JobSimulationTests {
 			.anyMatch((line) -> line.startsWith("statements for each run"))
 			.anyMatch((line) -> line.startsWith("missed trigger times"))
 			.anyMatch((line) -> line.startsWith("takeover after lost-host, slow database"));
+	}
+
+	@Test
+	void pathWithoutTheLibraryIsNotABuild() {
+		assertThatIllegalArgumentException().isThrownBy(() -> Build.named("src")).withMessageContaining("no class");
 	}
 
 	private static String lateTakeover(String furtherFault) {

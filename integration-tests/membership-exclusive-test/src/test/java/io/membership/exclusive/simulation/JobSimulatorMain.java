@@ -28,7 +28,13 @@ public final class JobSimulatorMain {
 	}
 
 	public static void main(String[] arguments) throws Exception {
-		System.exit(new JobSimulatorMain(List.of(arguments), System.out::println).run() ? 0 : 1);
+		try {
+			System.exit(new JobSimulatorMain(List.of(arguments), System.out::println).run() ? 0 : 1);
+		}
+		catch (IllegalArgumentException ex) {
+			System.err.println(ex);
+			System.exit(2);
+		}
 	}
 
 	static Map<String, String> parse(List<String> arguments) {
@@ -64,6 +70,9 @@ public final class JobSimulatorMain {
 				postgreSqlUrl);
 		String other = this.options.get("compare");
 		if (other != null) {
+			if (this.options.containsKey("trace")) {
+				throw new IllegalArgumentException("A comparison prints no trace. Print that of each build instead.");
+			}
 			return new BuildComparison(simulator, new Simulator(Build.named(other), postgreSqlUrl), this.out)
 				.run(scenarios());
 		}

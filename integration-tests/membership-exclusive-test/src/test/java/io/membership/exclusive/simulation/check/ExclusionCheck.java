@@ -17,6 +17,9 @@ import io.membership.exclusive.simulation.scenario.Setting;
  */
 record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock) {
 
+	/** The time in which a heartbeat stores an outcome and releases the lock. */
+	private static final long RELEASE_MILLIS = 1500;
+
 	void verify() {
 		verifyTokens();
 		List<Run> runs = this.journal.runsOf(this.lock)
@@ -31,6 +34,7 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 				continue;
 			}
 			verifyCommits(run);
+			verifyReleaseAtTheLimit(run, tenure);
 			run.answers.forEach((answer) -> verifyAnswer(run, answer));
 			for (Run later : runs.subList(i + 1, runs.size())) {
 				verifyOverlap(run, tenure, later);
@@ -68,6 +72,16 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 					!run.hasExpiredAt(commit.requestedAt() - 50)
 							|| this.journal.incidents.any(run.begin, commit.requestedAt() - 50, FaultKind.PAUSE),
 					commit, "of", run);
+		}
+	}
+
+	private void verifyReleaseAtTheLimit(Run run, Tenure tenure) {
+		long deadline = run.begin + JobKind.TIME_LIMIT_MILLIS + RELEASE_MILLIS;
+		boolean isDisturbed = this.journal.incidents.any(run.begin - Journal.RECOVERY_MILLIS, deadline,
+				(incident) -> incident.kind != FaultKind.HANG);
+		if (run.hasExpiredAt(run.until() - 10) && !isDisturbed && deadline < this.journal.now()) {
+			this.verdict.require(Promise.TIME_LIMIT, tenure.until <= deadline, tenure, "has outlasted the limit of",
+					run);
 		}
 	}
 

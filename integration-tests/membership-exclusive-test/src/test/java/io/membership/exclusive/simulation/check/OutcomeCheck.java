@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.membership.exclusive.simulation.journal.Incident;
 import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.journal.RunRow;
 import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.FaultKind.Target;
 import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.JobKind.Trait;
 import io.membership.exclusive.simulation.scenario.Setting;
@@ -98,12 +98,35 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 			case "stopped-for-shutdown" -> isStopping && run.wasAskedToStop();
 			case "stopped" -> run.wasAskedToStop();
 			case "shutdown" -> run.instance.stoppingAt <= run.until() + STORE_MILLIS && hasThrown;
-			case "lease-lost", "no-connection" -> hasThrown;
+			case "lease-lost" -> hasThrown && mayHaveLostLease(run);
+			case "no-connection" -> hasThrown && mayHaveLostConnection(run);
 			case "time-limit" -> run.hasExpiredAt(run.until() + 10);
 			// An instance that keeps running stores the real outcome
-			case "holder-gone" -> run.instance.endedAt != Journal.NEVER || mayReuseRows();
+			case "holder-gone" -> hasEndedBeforeRecovery(run) || mayReuseRows();
 			default -> false;
 		};
+	}
+
+	/** An instance counts only the renewals whose answers it has got. */
+	private boolean mayHaveLostLease(Run run) {
+		return this.journal.tenure(run.lock, run.epoch, run.begin)
+			.filter((tenure) -> tenure.session.endedAt() <= run.end)
+			.isPresent() || run.end - this.journal.lastRenewal(run.instance, run.end) >= Journal.LEASE_MILLIS - 100
+				|| this.journal.incidents.any(run.end - Journal.LEASE_MILLIS, run.end, FaultKind.LOST_ANSWERS,
+						FaultKind.BLACK_HOLE, FaultKind.SLOW, FaultKind.SLOW_WRITES, FaultKind.PAUSE);
+	}
+
+	/** PostgreSQL ends the connection of a process that pauses before its commit. */
+	private boolean mayHaveLostConnection(Run run) {
+		return this.journal.incidents.any(run.begin, run.end,
+				(incident) -> incident.affects(run.instance.node) && (incident.kind.target() == Target.CONNECTIONS
+						|| (incident.kind == FaultKind.PAUSE && this.journal.isPostgreSql)));
+	}
+
+	private boolean hasEndedBeforeRecovery(Run run) {
+		long endedAt = run.instance.endedAt;
+		return endedAt != Journal.NEVER
+				&& (endedAt <= run.until() + STORE_MILLIS || !this.journal.isCalm(endedAt - 1, endedAt - 1));
 	}
 
 	private boolean isRefusedByDatabase(Run run) {
@@ -146,23 +169,18 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 					wasOrphan && row.hasReason("stopped", "stopped-for-shutdown"), next, "does not repeat", row);
 		}
 		else if (row.isInterrupted()) {
-			verifyWarning(row, next);
+			verifyWarning(row);
 		}
 	}
 
-	private void verifyWarning(RunRow row, RunRow next) {
+	private void verifyWarning(RunRow row) {
 		String time = "scheduledFor=" + Instant.ofEpochMilli(Journal.ORIGIN + row.trigger()) + " ";
 		boolean isLogged = this.journal.logOf(row.lock(), Level.WARN)
 			.anyMatch((line) -> line.text().contains(time) && line.text().contains("interrupted"));
-		this.verdict.require(Promise.ABANDONED_RUN_IS_LOGGED, isLogged || this.journal.incidents
-			.any(row.started() - 15_000, next.started() + 15_000, OutcomeCheck::mayLoseAnswer), "No warning reports",
-				row);
-	}
-
-	/** The warning follows the answer to the statement that stores the outcome. */
-	private static boolean mayLoseAnswer(Incident incident) {
-		return incident.kind == FaultKind.LOST_ANSWERS || incident.kind == FaultKind.BLACK_HOLE
-				|| (incident.kind.isSlowness() && incident.size >= 3000);
+		// The warning follows the answer to the statement that stores the outcome
+		boolean isUnanswered = this.journal.unansweredOutcomes.stream()
+			.anyMatch((values) -> values.contains(row.jobKey()) && values.contains(row.sequence()));
+		this.verdict.require(Promise.ABANDONED_RUN_IS_LOGGED, isLogged || isUnanswered, "No warning reports", row);
 	}
 
 }

@@ -21,7 +21,9 @@ record RecoveryCheck(Journal journal, Verdict verdict, JobKind job, String lock)
 	void verify() {
 		List<Run> runs = this.journal.runsOf(this.lock);
 		Schedule schedule = schedule();
-		if (this.journal.scenario.has(Setting.ONE_THREAD) && !schedule.isUnscheduled()) {
+		// Without the history, each instance can repeat a run that has exceeded its limit
+		boolean isRepeated = this.job == JobKind.TIME_LIMIT && this.journal.scenario.has(Setting.NO_HISTORY);
+		if (isRepeated || (this.journal.scenario.has(Setting.ONE_THREAD) && !schedule.isUnscheduled())) {
 			verifyProgress(runs);
 			return;
 		}
@@ -48,7 +50,7 @@ record RecoveryCheck(Journal journal, Verdict verdict, JobKind job, String lock)
 		return this.job.schedule().isCron() ? Promise.CRON_RUNS_ONCE : Promise.INTERVAL_COUNTS_FROM_LAST_RUN;
 	}
 
-	/** With one thread, a job waits for the others, as it would in plain Spring. */
+	/** With one thread, a job waits for all others, as it would in plain Spring. */
 	private void verifyProgress(List<Run> runs) {
 		long others = this.journal.scenario.jobs()
 			.stream()

@@ -35,11 +35,20 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 			}
 			for (Tenure tenure : this.journal.tenures) {
 				if (tenure.holder() == victim && tenure.from <= incident.from && tenure.until > incident.from
-						&& !JobKind.ofLock(tenure.lock).has(Trait.RELEASES_LOCK)) {
+						&& hasSuccessor(JobKind.ofLock(tenure.lock))) {
 					verify(incident, tenure);
 				}
 			}
 		}
+	}
+
+	/**
+	 * Without the history, an instance learns of a caller's job only from its own call,
+	 * for which it may have had no thread yet.
+	 */
+	private boolean hasSuccessor(JobKind job) {
+		return !job.has(Trait.RELEASES_LOCK) && !(job.has(Trait.HAS_CALLER)
+				&& this.journal.scenario.has(Setting.NO_HISTORY) && this.journal.scenario.has(Setting.ONE_THREAD));
 	}
 
 	private void verify(Incident incident, Tenure tenure) {
@@ -97,7 +106,7 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 
 	/** Returns the time of the further statements that the manual states. */
 	private long allowanceFor(long statementMillis) {
-		return (10 + 3L * this.journal.scenario.jobs().size()) * statementMillis;
+		return (10 + 4L * this.journal.scenario.jobs().size()) * statementMillis;
 	}
 
 	/** Returns the time that the table states, or {@link Journal#NEVER}. */

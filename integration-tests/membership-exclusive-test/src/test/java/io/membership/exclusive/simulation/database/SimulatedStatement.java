@@ -4,10 +4,11 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.membership.exclusive.simulation.journal.Incident;
 import io.membership.exclusive.simulation.runtime.Scheduler;
@@ -105,6 +106,7 @@ final class SimulatedStatement implements InvocationHandler {
 		if (loss != null && persists() && this.connection.network.nextInt(100) < loss.size) {
 			throw breakConnection();
 		}
+		this.database.journal.unansweredOutcomes.remove(this.values.values());
 	}
 
 	private boolean persists() {
@@ -165,9 +167,13 @@ final class SimulatedStatement implements InvocationHandler {
 		return new SQLException(message, state);
 	}
 
+	/** Sorts what the library takes from a hash set, whose order depends on the JDK. */
 	private void trace(String result) {
+		Stream<String> texts = this.values.values()
+			.stream()
+			.map((value) -> String.valueOf(value).lines().sorted().collect(Collectors.joining("|")));
 		this.database.trace.onStatement(this.connection.instance, this.sql.text(), this.sql.label(),
-				new ArrayList<>(this.values.values()), result);
+				((this.sql.kind() == StatementKind.READ) ? texts.sorted() : texts).toList(), result);
 	}
 
 	/** Executes the statement, and returns {@code false} if a row is locked. */
@@ -199,6 +205,9 @@ final class SimulatedStatement implements InvocationHandler {
 		trace(this.hasRows ? "rows" : "count " + count);
 		if (kind == StatementKind.EFFECT) {
 			this.connection.onEffect(this.database.journal.runs.get((int) Objects.requireNonNull(this.values.get(1))));
+		}
+		if (count > 0 && (kind == StatementKind.RUN_END || kind == StatementKind.ORPHAN_END)) {
+			this.database.journal.unansweredOutcomes.add(this.values.values());
 		}
 		if (count > 0) {
 			this.database.observer.afterWrite(kind, this.connection.instance);

@@ -30,11 +30,10 @@ public final class Trace {
 	 * Records a statement with its time, its values and its row count or error.
 	 * @param label replaces the text in the printed trace
 	 */
-	public void onStatement(Instance instance, String text, String label, List<@Nullable Object> values,
-			String result) {
+	public void onStatement(Instance instance, String text, String label, List<String> values, String result) {
 		this.statements++;
 		this.sqlHash = hash(this.sqlHash, this.nanos.getAsLong(), instance.name, text, values, result);
-		print(instance, () -> "SQL " + label + " " + values.toString().replace('\n', '|') + " -> " + result);
+		print(instance, () -> "SQL " + label + " " + values + " -> " + result);
 	}
 
 	public void onLog(Journal.LogLine line) {

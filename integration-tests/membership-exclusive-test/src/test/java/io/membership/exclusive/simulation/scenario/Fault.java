@@ -16,6 +16,15 @@ public record Fault(FaultKind kind, int node, Point point, long from, long durat
 
 	private static final List<String> NODES = List.of("all", "a", "b", "c");
 
+	public Fault {
+		boolean needsPoint = kind == FaultKind.HANG || kind == FaultKind.BROKEN_CONNECTION;
+		boolean needsSize = kind.isSlowness() || kind == FaultKind.LOST_ANSWERS;
+		if (from < 0 || duration < 0 || (needsPoint && point == Point.ANYWHERE) || (needsSize && size <= 0)) {
+			throw new IllegalArgumentException("The fault " + Names.of(kind) + " needs times that are not negative"
+					+ (needsPoint ? ", and a point" : "") + (needsSize ? ", and a positive size" : ""));
+		}
+	}
+
 	static Fault on(int node, FaultKind kind, long from, long duration, long size) {
 		return new Fault(kind, node, Point.ANYWHERE, from, duration, size);
 	}
