@@ -10,10 +10,22 @@
  * held while that session is open. It is <em>released</em> if the row names no session.
  * <p>
  * In memory, a {@code HeldLease} stands for one acquisition, and ends once. A
- * {@code LocalLockState} has at most one lease and one run. A run is started, may commit,
- * and ends with an outcome, which is stored before the lock is released. The heartbeat
- * acquires the locks that are kept between runs. A call acquires a per-run lock itself,
- * and the state of a computed name exists only during its calls.
+ * {@code LocalLockState} has at most one lease and one run. The state of a computed name
+ * exists only during its calls.
+ * <p>
+ * Three types describe the life of a lock:
+ * <ul>
+ * <li>{@code LeaseElection} acquires, keeps and releases it. The heartbeat acquires the
+ * locks that are kept between runs, and a call acquires a per-run lock itself.</li>
+ * <li>{@code LeaseEndReason} lists why a lease ends. Another process asks for the lock in
+ * its session's row: with a <em>request</em> if the cluster prefers it and it has just
+ * called a job, or with a <em>claim</em> if it has a job that the holder does not run.
+ * Such a handover waits for a run and for an expected call, as {@code HandoverPolicy}
+ * decides.</li>
+ * <li>{@code ActiveRun} takes a run through its phases. It begins if the lease is fresh,
+ * the job is due, and the previous outcome is stored. A run's outcome is stored before
+ * its lock is released.</li>
+ * </ul>
  * <p>
  * A shutdown has three phases. The first refuses scheduled runs and hands over idle
  * locks. The second also refuses other calls, unless their lock is per run. The third

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.context.CurrentLease;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunTrigger;
@@ -194,7 +195,7 @@ public final class ExclusiveRun implements Lease {
 	/** Records that a commit was refused, and ends the lease. */
 	public void refused() {
 		this.refused = true;
-		this.heldLease.end();
+		this.heldLease.end(LeaseEndReason.WRITE_REFUSED);
 	}
 
 	void lostConnection() {

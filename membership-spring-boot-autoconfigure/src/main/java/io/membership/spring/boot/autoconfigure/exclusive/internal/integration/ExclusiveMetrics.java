@@ -59,7 +59,7 @@ public final class ExclusiveMetrics implements MeterBinder {
 	private static void bind(LocalLockState state, MeterRegistry registry) {
 		Gauge
 			.builder("membership.exclusive.held", state,
-					(lock) -> (lock.isHeld() || lock.isAvailableOnDemand()) ? 1 : 0)
+					(lock) -> (lock.isHeld() || lock.handover().isAvailableOnDemand()) ? 1 : 0)
 			.description("Whether this process holds the lock, or with keepLock = false could acquire it")
 			.tag("work", state.name())
 			.register(registry);

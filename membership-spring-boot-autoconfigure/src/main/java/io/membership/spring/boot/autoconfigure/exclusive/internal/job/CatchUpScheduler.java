@@ -109,7 +109,8 @@ public final class CatchUpScheduler {
 	}
 
 	private boolean mayRun(LocalLockState lock) {
-		return this.acceptsRuns.getAsBoolean() && (lock.isReady() || (lock.isAvailableOnDemand() && !lock.isRunning()));
+		return this.acceptsRuns.getAsBoolean()
+				&& (lock.isReady() || (lock.handover().isAvailableOnDemand() && !lock.isRunning()));
 	}
 
 	/** One catch-up, which invokes the scheduled method of a job. */

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunRecord;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.JobRow;
@@ -74,7 +75,7 @@ public final class LostWriteDetector {
 		lostRuns.forEach((run) -> report(lock, run));
 		if (isEpochLost || !lostRuns.isEmpty()) {
 			lock.counter(LOST_WRITES).increment();
-			lock.endLease();
+			lock.endLease(LeaseEndReason.WRITES_LOST);
 		}
 	}
 

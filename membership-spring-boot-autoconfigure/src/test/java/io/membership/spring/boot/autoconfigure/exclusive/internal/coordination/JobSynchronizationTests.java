@@ -6,6 +6,7 @@ import java.util.List;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.JobTableSynchronizer;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +75,7 @@ class JobSynchronizationTests extends AbstractJobProcessTests {
 		ExclusiveJob job = process.hourlyJob(LOCK);
 		LocalLockState lock = process.registry.lock(LOCK);
 		job.retire();
-		lock.endLease();
+		lock.endLease(LeaseEndReason.REVOKED);
 		process.heartbeat().heartbeat();
 		assertThat(lock.currentLease()).isNotNull().matches((lease) -> !job.isUpToDate(lease));
 	}
@@ -110,7 +111,7 @@ class JobSynchronizationTests extends AbstractJobProcessTests {
 		JobProcess holder = start();
 		JobProcess former = start();
 		former.unscheduledJob(LOCK);
-		former.registry.lock(LOCK).endLease();
+		former.registry.lock(LOCK).endLease(LeaseEndReason.REVOKED);
 		former.heartbeat().coordinator.beginShutdown();
 		assertThat(holder.run(holder.unscheduledJob(LOCK), (lease) -> {
 			former.heartbeat();
@@ -130,7 +131,7 @@ class JobSynchronizationTests extends AbstractJobProcessTests {
 		ExclusiveJob job = process.unscheduledJob(LOCK);
 		for (int lease = 0; lease < 2; lease++) {
 			assertThat(process.heartbeat().heartbeat().run(job)).isTrue();
-			process.registry.lock(LOCK).endLease();
+			process.registry.lock(LOCK).endLease(LeaseEndReason.REVOKED);
 		}
 		assertThat(process.source.statements()).filteredOn((sql) -> sql.contains(TRIM)).hasSize(deletions);
 	}

@@ -20,12 +20,15 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ActiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.StalledLockHolderDetector;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
@@ -176,7 +179,7 @@ class LeaseElectionTests {
 	@Test
 	void leavingAndRejoiningKeepsTheLease() throws SQLException {
 		this.first.heartbeat();
-		HeldLease run = this.first.lock.beginRun(() -> true, (held) -> held);
+		HeldLease run = this.first.beginRun().lease();
 		stubFirstMember(MemberStatus.LEFT, Evidence.Cause.LEAVE, 1, Map.of());
 		this.second.heartbeat();
 		given(this.first.node.myself())
@@ -224,8 +227,9 @@ class LeaseElectionTests {
 	@Test
 	void slowRenewalIsNotAnnouncedDuringARun() throws Exception {
 		this.first.heartbeat();
-		HeldLease run = this.first.lock.beginRun(() -> true, (held) -> held);
-		this.first.lock.setExecuting(true);
+		ActiveRun active = this.first.beginRun();
+		HeldLease run = active.lease();
+		active.execute(null);
 		FutureTask<Boolean> heartbeat = new FutureTask<>(this.first::heartbeat);
 		try (Connection blocker = this.database.getConnection(); Statement statement = blocker.createStatement()) {
 			statement.execute("SET EXCLUSIVE 1");
@@ -234,7 +238,7 @@ class LeaseElectionTests {
 			assertThat(run.canContinueRun()).isTrue();
 			Mockito.verify(this.first.node, Mockito.never()).setPayload(anyString(), Mockito.any());
 
-			this.first.lock.setExecuting(false);
+			active.store(RunOutcome.COMPLETED, null, false);
 
 			Mockito.verify(this.first.node, Mockito.timeout(30_000))
 				.setPayload("exclusive", List.of(1L, this.first.session.id()));
@@ -283,12 +287,12 @@ class LeaseElectionTests {
 		assertThat(this.second.heartbeat()).isTrue();
 		assertThat(this.second.status().waiting()).isEqualTo("the next instance has not requested the lock");
 
-		this.second.lock.beginRun(() -> true, (held) -> held);
+		ActiveRun run = this.second.beginRun();
 		this.first.wants = Set.of(LOCK);
 		this.first.heartbeat();
 		assertThat(this.second.heartbeat()).isTrue();
 
-		this.second.lock.endRun();
+		run.store(RunOutcome.COMPLETED, null, false);
 		assertThat(this.second.heartbeat()).isFalse();
 		assertThat(this.first.heartbeat()).isTrue();
 
@@ -330,12 +334,12 @@ class LeaseElectionTests {
 	@Test
 	void processWhoseRunHasLostItsLeaseDoesNotKeepTheLockUnderANewSession() throws SQLException {
 		this.first.heartbeat();
-		this.first.lock.beginRun(() -> true, (held) -> held);
+		this.first.beginRun();
 		this.jdbc.update("DELETE FROM MEMBERSHIP_SESSION");
 		this.first.heartbeat();
 		assertThat(this.first.lock.hasRunWithoutLease()).isTrue();
 
-		this.first.lock.endLeaseIfIdle();
+		this.first.lock.endLease(LeaseEndReason.WITHDRAWN);
 
 		assertThat(this.first.lock.isHeld()).isFalse();
 	}
@@ -425,7 +429,7 @@ class LeaseElectionTests {
 		final LeaseSession session = new LeaseSession(this.storage, this.hints, LEASE, LeaseElectionTests.this.clock,
 				new DatabaseClock(LeaseElectionTests.this.clock), this.registry);
 
-		final LeaseElection election = new LeaseElection(this.storage, this.session, this.hints, LEASE);
+		final LeaseElection election = new LeaseElection(this.storage, this.session, this.hints);
 
 		final LocalLockState lock = this.registry.lock(LOCK);
 
@@ -450,6 +454,10 @@ class LeaseElectionTests {
 			this.election.elect(this.locks);
 			missRenewals(-60_000);
 			return this.lock.isHeld();
+		}
+
+		ActiveRun beginRun() {
+			return this.lock.beginRun(() -> true, (held) -> new ActiveRun(this.lock, held, null, null));
 		}
 
 		void renew() throws SQLException {

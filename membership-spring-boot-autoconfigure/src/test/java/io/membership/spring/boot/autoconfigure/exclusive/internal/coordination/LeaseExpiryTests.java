@@ -8,10 +8,12 @@ import java.util.Set;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.FencingCheck;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ActiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LockRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
@@ -72,10 +74,12 @@ class LeaseExpiryTests {
 
 	private final LocalLockState lock = this.registry.lock("payouts");
 
+	private ActiveRun run;
+
 	@BeforeEach
 	void acquireTheLock() throws SQLException {
 		renew();
-		new LeaseElection(this.storage, this.session, this.hints, LEASE).elect(List.of(this.lock));
+		new LeaseElection(this.storage, this.session, this.hints).elect(List.of(this.lock));
 		assertThat(this.lock.isHeld()).isTrue();
 	}
 
@@ -89,7 +93,7 @@ class LeaseExpiryTests {
 	void staleSessionBeginsNoRunUntilItIsRenewed() throws SQLException {
 		this.millis += this.session.lease().toMillis() * 2 / 3 - 1;
 		assertThat(beginRun()).isNotNull();
-		this.lock.endRun();
+		endRun();
 
 		this.millis++;
 		assertThat(beginRun()).isNull();
@@ -134,9 +138,9 @@ class LeaseExpiryTests {
 	@Test
 	void endedLeaseBeginsNoRunAndIsInvalid() {
 		Lease lease = lease();
-		this.lock.endRun();
+		endRun();
 
-		this.lock.endLease();
+		this.lock.endLease(LeaseEndReason.REVOKED);
 
 		assertThat(lease.isValid()).isFalse();
 		assertThat(beginRun()).isNull();
@@ -145,7 +149,7 @@ class LeaseExpiryTests {
 	@Test
 	void leaseOfAnEndedSessionBeginsNoRunAndIsInvalid() throws SQLException {
 		Lease lease = lease();
-		this.lock.endRun();
+		endRun();
 
 		this.storage.endSession(this.session.id(), Long.MAX_VALUE, SessionEndReason.SILENT);
 		renew();
@@ -156,7 +160,7 @@ class LeaseExpiryTests {
 
 	@Test
 	void noRunBeginsDuringAnotherRunOrAfterTheApplicationHasClosed() {
-		assertThat(this.lock.<HeldLease>beginRun(() -> false, (held) -> held)).isNull();
+		assertThat(this.lock.beginRun(() -> false, this::newRun)).isNull();
 		assertThat(beginRun()).isNotNull();
 		assertThat(beginRun()).isNull();
 	}
@@ -208,12 +212,21 @@ class LeaseExpiryTests {
 		this.session.renew(this.hints.profile(Set.of(this.lock.name()), Set.of(), null), false);
 	}
 
-	private HeldLease beginRun() {
-		return this.lock.beginRun(() -> true, (held) -> held);
+	private ActiveRun beginRun() {
+		return this.lock.beginRun(() -> true, this::newRun);
+	}
+
+	private ActiveRun newRun(HeldLease held) {
+		this.run = new ActiveRun(this.lock, held, null, null);
+		return this.run;
+	}
+
+	private void endRun() {
+		this.run.store(RunOutcome.COMPLETED, null, false);
 	}
 
 	private Lease lease() {
-		return new ExclusiveRun(beginRun(), new FencingCheck(this.storage, Duration.ofSeconds(1), () -> {
+		return new ExclusiveRun(beginRun().lease(), new FencingCheck(this.storage, Duration.ofSeconds(1), () -> {
 		}), null, false, mock(ExclusiveRun.Listener.class));
 	}
 

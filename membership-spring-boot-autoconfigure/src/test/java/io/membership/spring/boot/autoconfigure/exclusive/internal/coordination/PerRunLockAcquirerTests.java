@@ -191,7 +191,7 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 	void callGivesUpOnAHolderThatRunsNothing(boolean isScheduled, long patienceMillis) {
 		ExclusiveJob job = isScheduled ? this.process.hourlyJob(LOCK) : this.process.unscheduledJob(LOCK);
 		JobProcess other = startIdleHolder();
-		other.registry.lock(LOCK).keepFor(Long.MAX_VALUE / 2);
+		other.registry.lock(LOCK).handover().keepFor(Long.MAX_VALUE / 2);
 		long start = this.database.millis();
 		this.process.source.beforeEach("WHERE NAME IN", () -> {
 			this.database.advance(patienceMillis / 2);
@@ -320,7 +320,7 @@ class PerRunLockAcquirerTests extends AbstractJobProcessTests {
 	void repeatedTimeoutsAreLoggedOnce(CapturedOutput output) {
 		ExclusiveJob job = this.process.unscheduledJob(LOCK);
 		JobProcess other = startIdleHolder();
-		other.registry.lock(LOCK).keepFor(Long.MAX_VALUE / 2);
+		other.registry.lock(LOCK).handover().keepFor(Long.MAX_VALUE / 2);
 		this.process.source.beforeEach("WHERE NAME IN", () -> {
 			this.database.advance(15_000);
 			other.heartbeat();

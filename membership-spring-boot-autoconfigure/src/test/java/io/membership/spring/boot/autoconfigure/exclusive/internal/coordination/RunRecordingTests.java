@@ -13,6 +13,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.Fencin
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.RunRecorder;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseEndReason;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.CallerInvocation;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.InterruptedRunPolicy;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.RunOutcome;
@@ -224,7 +225,7 @@ class RunRecordingTests extends AbstractJobProcessTests {
 		ExclusiveJob job = process.hourlyJob(LOCK);
 		CallerInvocation loop = () -> true;
 		assertThat(process.runInLoop(job, loop)).isTrue();
-		process.registry.lock(LOCK).endLease();
+		process.registry.lock(LOCK).endLease(LeaseEndReason.REVOKED);
 		process.onWake = process::heartbeat;
 		assertThat(process.runInLoop(job, loop)).isFalse();
 		assertThat(this.database.texts("SELECT REASON || ' ' || COMMITTED FROM MEMBERSHIP_RUN"))
@@ -237,7 +238,7 @@ class RunRecordingTests extends AbstractJobProcessTests {
 		ExclusiveJob job = process.unscheduledJob(LOCK);
 		process.run(job);
 		assertThat(List.of(count(process, "run"), count(process, "lost"))).containsExactly(1L, 0L);
-		process.run(job, (lease) -> lease.heldLease().end());
+		process.run(job, (lease) -> lease.heldLease().end(LeaseEndReason.REVOKED));
 		assertThat(List.of(count(process, "run"), count(process, "lost"))).containsExactly(1L, 1L);
 	}
 

@@ -207,9 +207,9 @@ class SlowDatabaseTests extends AbstractJobProcessTests {
 		holder.heartbeat();
 		other.heartbeat();
 		this.database.advance(5000);
-		assertThat(other.registry.lock(LOCK).isClaimed()).isFalse();
+		assertThat(other.registry.lock(LOCK).handover().isClaimed()).isFalse();
 		this.database.advance(4000);
-		assertThat(other.registry.lock(LOCK).isClaimed()).isTrue();
+		assertThat(other.registry.lock(LOCK).handover().isClaimed()).isTrue();
 	}
 
 	@Test

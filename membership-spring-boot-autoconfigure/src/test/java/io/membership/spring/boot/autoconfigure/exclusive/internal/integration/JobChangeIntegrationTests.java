@@ -300,9 +300,9 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 		LocalLockState lock = holder.work.registry().lock(LOCK);
 		HeldLease lease = lock.heldLease();
 		synchronized (lock) {
-			lock.setRequestedByPreferred(true);
+			lock.handover().setRequestedByPreferred(true);
 			assertThat(lease.hasEnded()).isFalse();
-			assertThat(lock.handOverAfterRunOf(lock.jobs().iterator().next())).isTrue();
+			assertThat(lock.handover().handOverAfterRunOf(lock.jobs().iterator().next())).isTrue();
 		}
 		assertThat(lease.hasEnded()).isTrue();
 	}
