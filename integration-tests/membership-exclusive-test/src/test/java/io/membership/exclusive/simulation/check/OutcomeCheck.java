@@ -102,7 +102,7 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 			case "no-connection" -> hasThrown && mayHaveLostConnection(run);
 			case "time-limit" -> run.hasExpiredAt(run.until() + 10);
 			// An instance that keeps running stores the real outcome
-			case "holder-gone" -> hasEndedBeforeRecovery(run) || mayReuseRows();
+			case "holder-gone" -> hasEndedBeforeRecovery(run) || mayReuseRows() || isTakenForLost(run);
 			default -> false;
 		};
 	}
@@ -116,11 +116,14 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 						FaultKind.BLACK_HOLE, FaultKind.SLOW, FaultKind.SLOW_WRITES, FaultKind.PAUSE);
 	}
 
-	/** PostgreSQL ends the connection of a process that pauses before its commit. */
+	/**
+	 * PostgreSQL ends the connection of a process that pauses before its commit. A long
+	 * pause also makes the fencing check's wait for the database time out.
+	 */
 	private boolean mayHaveLostConnection(Run run) {
-		return this.journal.incidents.any(run.begin, run.end,
-				(incident) -> incident.affects(run.instance.node) && (incident.kind.target() == Target.CONNECTIONS
-						|| (incident.kind == FaultKind.PAUSE && this.journal.isPostgreSql)));
+		return this.journal.incidents.any(run.begin, run.end, (incident) -> incident.affects(run.instance.node)
+				&& (incident.kind.target() == Target.CONNECTIONS || (incident.kind == FaultKind.PAUSE
+						&& (this.journal.isPostgreSql || incident.until - incident.from > Journal.LEASE_MILLIS))));
 	}
 
 	private boolean hasEndedBeforeRecovery(Run run) {
@@ -132,6 +135,14 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 	private boolean isRefusedByDatabase(Run run) {
 		return run.result == Run.Result.OTHER_EXCEPTION
 				&& this.journal.incidents.any(run.begin, run.end, FaultKind.READ_ONLY);
+	}
+
+	/** A clock that is set back before a reconnection looks like a lost renewal. */
+	private boolean isTakenForLost(Run run) {
+		return this.journal.incidents.any(run.begin - Journal.LEASE_MILLIS, run.until(), FaultKind.DATABASE_CLOCK)
+				&& this.journal.logOf(run.lock, Level.WARN)
+					.anyMatch((line) -> line.instance() == run.instance && line.time() >= run.until()
+							&& line.text().contains("has lost a run"));
 	}
 
 	/** A later run may have reused the row before the former holder has returned. */

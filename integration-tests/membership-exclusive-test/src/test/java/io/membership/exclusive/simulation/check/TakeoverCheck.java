@@ -127,8 +127,8 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 			case SHUTDOWN -> endOfRun;
 			case KILL -> hasCluster ? dueTimeOfKill(incident, renewedAt) : renewedAt + Journal.LEASE_MILLIS;
 			case LOST_HOST, PAUSE -> renewedAt + Journal.LEASE_MILLIS;
-			case RESET, BLACK_HOLE -> renewedAt
-					+ ((hasCluster && runs.isEmpty() && !isSlow) ? SessionCheck.GONE_MILLIS : Journal.LEASE_MILLIS);
+			case RESET, BLACK_HOLE -> (hasCluster && runs.isEmpty() && !isSlow)
+					? dueTimeOfDisconnection(incident, renewedAt) : renewedAt + Journal.LEASE_MILLIS;
 			case EMPTY_POOL -> runs.stream()
 				.filter((run) -> run.lock.equals(tenure.lock) && run.result == Run.Result.OTHER_EXCEPTION)
 				.mapToLong(Run::until)
@@ -137,6 +137,12 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 			case BLOCKED_SCHEDULER -> dueTimeOfStall(JobKind.ofLock(tenure.lock), endOfRun);
 			default -> Journal.NEVER;
 		};
+	}
+
+	/** A later statement of the same heartbeat must first time out. */
+	private static long dueTimeOfDisconnection(Incident incident, long renewedAt) {
+		boolean isWithinHeartbeat = incident.kind == FaultKind.BLACK_HOLE && incident.from - renewedAt < 50;
+		return renewedAt + (isWithinHeartbeat ? 6000 : SessionCheck.GONE_MILLIS);
 	}
 
 	/** A quick restart hides that the port was closed. */
