@@ -16,15 +16,17 @@
  * Three types describe the life of a lock:
  * <ul>
  * <li>{@code LeaseElection} acquires, keeps and releases it. The heartbeat acquires the
- * locks that are kept between runs, and a call acquires a per-run lock itself.</li>
+ * locks that are kept between runs. A call normally acquires a per-run lock itself, and
+ * releases it with its outcome or right afterward.</li>
  * <li>{@code LeaseEndReason} lists why a lease ends. Another process asks for the lock in
  * its session's row: with a <em>request</em> if the cluster prefers it and it has just
  * called a job, or with a <em>claim</em> if it has a job that the holder does not run.
  * Such a handover waits for a run and for an expected call, as {@code HandoverPolicy}
  * decides.</li>
- * <li>{@code ActiveRun} takes a run through its phases. It begins if the lease is fresh,
- * the job is due, and the previous outcome is stored. A run's outcome is stored before
- * its lock is released.</li>
+ * <li>{@code ActiveRun} has the phases of a run. {@code JobRunner} begins one if the
+ * lease is fresh, the job is due, and the previous outcome is stored. A nested job is a
+ * further run on the same thread. A run's outcome is stored before its lock is
+ * released.</li>
  * </ul>
  * <p>
  * A shutdown has three phases. The first refuses scheduled runs and hands over idle

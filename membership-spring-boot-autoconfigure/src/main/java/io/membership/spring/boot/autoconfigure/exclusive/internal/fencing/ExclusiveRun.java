@@ -29,8 +29,6 @@ public final class ExclusiveRun implements Lease {
 
 	private final ExclusiveJob.@Nullable PendingRun start;
 
-	private final boolean hasCronRow;
-
 	private final Listener listener;
 
 	private final RunTransactions transactions;
@@ -62,11 +60,10 @@ public final class ExclusiveRun implements Lease {
 	 * whose runs are not recorded
 	 */
 	public ExclusiveRun(HeldLease heldLease, FencingCheck fence, ExclusiveJob.@Nullable PendingRun start,
-			boolean hasCronRow, Listener listener) {
+			Listener listener) {
 		this.heldLease = heldLease;
 		this.fence = fence;
 		this.start = start;
-		this.hasCronRow = hasCronRow;
 		this.listener = listener;
 		this.transactions = new RunTransactions(fence);
 	}
@@ -167,7 +164,8 @@ public final class ExclusiveRun implements Lease {
 	 * That table stores the latest scheduled time for which each cron job has run.
 	 */
 	boolean marksCronRow() {
-		return this.hasCronRow && this.start != null && this.start.run().trigger().cause().equals(RunTrigger.SCHEDULE);
+		return this.start != null && this.start.hasCronRow()
+				&& this.start.run().trigger().cause().equals(RunTrigger.SCHEDULE);
 	}
 
 	/**
@@ -195,7 +193,7 @@ public final class ExclusiveRun implements Lease {
 	/** Records that a commit was refused, and ends the lease. */
 	public void refused() {
 		this.refused = true;
-		this.heldLease.end(LeaseEndReason.WRITE_REFUSED);
+		this.heldLease.end(this.expired ? LeaseEndReason.TIME_LIMIT : LeaseEndReason.WRITE_REFUSED);
 	}
 
 	void lostConnection() {

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.job;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob.PendingRun;
@@ -15,8 +16,8 @@ import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * Takes one run through its {@linkplain Phase phases}, during which it occupies its lock
- * in this process. The thread of the call does each step, except that the timer stores a
- * run that has exceeded its time limit. Any thread may read the phase.
+ * in this process. {@code JobRunner} does each step on the thread of the call. If the run
+ * exceeds its time limit, the timer stores it instead. Any thread may read the phase.
  */
 public final class ActiveRun {
 
@@ -95,7 +96,7 @@ public final class ActiveRun {
 	 * Stores the outcome, and ends the run. Returns {@code false} if work remains for the
 	 * heartbeat, such as storing the outcome of an interrupted run.
 	 */
-	public boolean store(RunOutcome outcome, @Nullable Throwable failure, boolean hasCommitted) {
+	public boolean store(RunOutcome outcome, @Nullable Throwable failure, BooleanSupplier hasCommitted) {
 		this.phase = Phase.STORING;
 		this.lock.hangDetector().stopWatching();
 		boolean isLost = this.lease.hasEnded();
@@ -121,13 +122,16 @@ public final class ActiveRun {
 		}
 	}
 
-	private boolean record(PendingRun start, RunOutcome end, @Nullable Throwable failure, boolean hasCommitted) {
+	private boolean record(PendingRun start, RunOutcome end, @Nullable Throwable failure,
+			BooleanSupplier hasCommitted) {
 		long ended = this.recorder.now();
 		// The caller of an unscheduled run learns from the exception that nothing was
 		// done
-		RunOutcome outcome = (failure != null && start.run().trigger().cause().equals(RunTrigger.CALL) && !hasCommitted)
-				? RunOutcome.failed(failure) : end;
-		RunRecord record = start.run().withStartDelayedBy(this.startDelay).finish(outcome, ended, hasCommitted);
+		RunOutcome outcome = (failure != null && start.run().trigger().cause().equals(RunTrigger.CALL)
+				&& !hasCommitted.getAsBoolean()) ? RunOutcome.failed(failure) : end;
+		RunRecord record = start.run()
+			.withStartDelayedBy(this.startDelay)
+			.finish(outcome, ended, hasCommitted.getAsBoolean());
 		boolean isStored = this.recorder.finish(this.lock, start.call().job(), record, end.isInterrupted());
 		if (record.isRepeatable() || end.equals(RunOutcome.TIME_LIMIT)) {
 			this.lease.end(record.isRepeatable() ? LeaseEndReason.COMMIT_UNCERTAIN : LeaseEndReason.TIME_LIMIT);
@@ -138,7 +142,10 @@ public final class ActiveRun {
 		return isStored;
 	}
 
-	/** Ends a run and its lease after an error, and returns whether it had not ended. */
+	/**
+	 * Ends the lease of a run that an error has left unended, and returns whether it had
+	 * to.
+	 */
 	public boolean abandon() {
 		synchronized (this.lock) {
 			if (this.phase == Phase.ENDED) {

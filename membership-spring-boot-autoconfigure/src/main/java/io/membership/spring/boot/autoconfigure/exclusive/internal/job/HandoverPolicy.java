@@ -57,12 +57,12 @@ public final class HandoverPolicy {
 
 	/** Returns whether the lease must not end for a reason yet. */
 	boolean postpones(LeaseEndReason reason) {
-		return switch (reason) {
-			case NO_CALL -> isWanted() || isCallExpected() || this.lock.hasRunWithLease();
-			case CLAIMED, PREFERRED -> isCallExpected() || this.lock.hasRunWithLease();
-			case WITHDRAWN -> this.lock.hasRunWithLease();
-			default -> false;
-		};
+		// A switch would initialize a class, which an OutOfMemoryError can break for good
+		boolean isAskedFor = reason == LeaseEndReason.CLAIMED || reason == LeaseEndReason.PREFERRED;
+		if (isAskedFor || reason == LeaseEndReason.NO_CALL) {
+			return (!isAskedFor && isWanted()) || isCallExpected() || this.lock.hasRunWithLease();
+		}
+		return reason == LeaseEndReason.WITHDRAWN && this.lock.hasRunWithLease();
 	}
 
 	/** Returns whether a per-run lock stays held at the end of a run. */

@@ -1,9 +1,10 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 
 /**
- * Every reason for which a {@link HeldLease} ends. The first four are handovers, which
- * wait for the end of a run. The others take effect at once. The lock's row is released
- * afterward, once the outcome of the last run is stored and no commit is in progress.
+ * Every reason for which a {@link HeldLease} ends. With the first four, the holder gives
+ * up its lock once no job's code runs under the lease. The others take effect at once. If
+ * this session still holds the lock's row, the row is released once the outcome of the
+ * last run is stored and no commit is in progress.
  */
 public enum LeaseEndReason {
 
@@ -11,8 +12,9 @@ public enum LeaseEndReason {
 	NO_CALL,
 
 	/**
-	 * This process no longer competes for the lock, because it shuts down, backs off
-	 * after a run without a connection, or still has a run whose lease has ended.
+	 * This process is no candidate, because it accepts no runs (as during a shutdown),
+	 * has no job for the lock, backs off after a failed run, or still has a run whose
+	 * lease has ended.
 	 */
 	WITHDRAWN,
 
@@ -44,8 +46,8 @@ public enum LeaseEndReason {
 	START_UNCERTAIN,
 
 	/**
-	 * The last commit of an interrupted run may still be in progress, and only a new
-	 * acquisition waits for it before the next run.
+	 * An interrupted run will be repeated, or was an unrecorded one under a per-run lock,
+	 * and only a new acquisition waits for its last commit.
 	 */
 	COMMIT_UNCERTAIN,
 
@@ -53,8 +55,8 @@ public enum LeaseEndReason {
 	TIME_LIMIT,
 
 	/**
-	 * An {@link Error} has prevented the normal end of a run, which the next holder then
-	 * treats as after a crash.
+	 * An {@link Error} in the library has prevented the normal end of a run, which the
+	 * next holder then treats as after a crash.
 	 */
 	ERROR,
 

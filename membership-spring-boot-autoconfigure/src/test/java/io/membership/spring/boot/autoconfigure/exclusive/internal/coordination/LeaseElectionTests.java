@@ -238,7 +238,7 @@ class LeaseElectionTests {
 			assertThat(run.canContinueRun()).isTrue();
 			Mockito.verify(this.first.node, Mockito.never()).setPayload(anyString(), Mockito.any());
 
-			active.store(RunOutcome.COMPLETED, null, false);
+			active.store(RunOutcome.COMPLETED, null, () -> false);
 
 			Mockito.verify(this.first.node, Mockito.timeout(30_000))
 				.setPayload("exclusive", List.of(1L, this.first.session.id()));
@@ -292,7 +292,7 @@ class LeaseElectionTests {
 		this.first.heartbeat();
 		assertThat(this.second.heartbeat()).isTrue();
 
-		run.store(RunOutcome.COMPLETED, null, false);
+		run.store(RunOutcome.COMPLETED, null, () -> false);
 		assertThat(this.second.heartbeat()).isFalse();
 		assertThat(this.first.heartbeat()).isTrue();
 

@@ -159,6 +159,17 @@ class LeaseExpiryTests {
 	}
 
 	@Test
+	void expiryOfTheSessionStaysTheReasonOfALease() throws SQLException {
+		HeldLease lease = this.lock.heldLease();
+		this.storage.endSession(this.session.id(), Long.MAX_VALUE, SessionEndReason.SILENT);
+		renew();
+
+		this.lock.endLease(LeaseEndReason.TAKEN_OVER);
+
+		assertThat(lease.endReason()).isEqualTo(LeaseEndReason.SESSION_EXPIRED);
+	}
+
+	@Test
 	void noRunBeginsDuringAnotherRunOrAfterTheApplicationHasClosed() {
 		assertThat(this.lock.beginRun(() -> false, this::newRun)).isNull();
 		assertThat(beginRun()).isNotNull();
@@ -222,12 +233,12 @@ class LeaseExpiryTests {
 	}
 
 	private void endRun() {
-		this.run.store(RunOutcome.COMPLETED, null, false);
+		this.run.store(RunOutcome.COMPLETED, null, () -> false);
 	}
 
 	private Lease lease() {
 		return new ExclusiveRun(beginRun().lease(), new FencingCheck(this.storage, Duration.ofSeconds(1), () -> {
-		}), null, false, mock(ExclusiveRun.Listener.class));
+		}), null, mock(ExclusiveRun.Listener.class));
 	}
 
 }

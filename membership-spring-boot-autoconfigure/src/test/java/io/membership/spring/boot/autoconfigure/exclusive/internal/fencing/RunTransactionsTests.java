@@ -48,7 +48,7 @@ class RunTransactionsTests {
 	RunTransactionsTests() throws SQLException {
 		FencingCheck fence = mock(FencingCheck.class);
 		given(fence.lockRow(any(), any())).willReturn(true);
-		this.run = new ExclusiveRun(mock(HeldLease.class), fence, null, false, mock(ExclusiveRun.Listener.class));
+		this.run = new ExclusiveRun(mock(HeldLease.class), fence, null, mock(ExclusiveRun.Listener.class));
 		this.run.transactions().setTracked(true);
 		FencingTransactionListener.install("manager", this.manager);
 		CurrentLease.set(this.run);
@@ -109,8 +109,8 @@ class RunTransactionsTests {
 
 	@Test
 	void transactionOfAnInnerRunIsEndedByTheLimitOfTheOuterOne() {
-		CurrentLease.set(new ExclusiveRun(this.run.heldLease(), this.run.fence(), null, false,
-				mock(ExclusiveRun.Listener.class)));
+		CurrentLease
+			.set(new ExclusiveRun(this.run.heldLease(), this.run.fence(), null, mock(ExclusiveRun.Listener.class)));
 		this.transactions.executeWithoutResult((status) -> abortAll());
 		assertThat(calls(0)).contains("abort");
 	}

@@ -132,7 +132,7 @@ class LocalLockStateTests {
 	void runThatHasEndedLeavesTheNextOneAlone() {
 		HeldLease lease = acquire();
 		ActiveRun ended = beginRun();
-		ended.store(RunOutcome.COMPLETED, null, false);
+		ended.store(RunOutcome.COMPLETED, null, () -> false);
 		beginRun();
 		assertThat(ended.abandon()).isFalse();
 		assertThat(lease.hasEnded()).isFalse();
