@@ -9,11 +9,14 @@ permissions:
   contents: read
 
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
   exhaustive:
     uses: ./.github/workflows/exhaustive.yml
 
   release:
-    needs: exhaustive
+    needs: [ci, exhaustive]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
