@@ -59,11 +59,14 @@ record CallCheck(Journal journal, Verdict verdict, JobKind job, String lock) {
 
 	private void verifyRequests(List<Call> requests) {
 		List<RunRow> rows = this.journal.rowsOf(this.lock);
+		// A requested run waits for a scheduler thread behind the other jobs
+		long queueMillis = this.journal.scenario.has(Setting.ONE_THREAD) ? 3000L * this.journal.scenario.jobs().size()
+				: 0;
 		for (Call request : requests) {
 			boolean isTimely = this.journal.isCalm(request.begin(), request.end() + REQUEST_MILLIS)
 					&& !this.journal.scenario.has(Setting.ONE_THREAD);
 			long deadline = isTimely ? request.end() + REQUEST_MILLIS
-					: Math.max(request.end() + Journal.RECOVERY_MILLIS, this.journal.recoveredAt());
+					: Math.max(request.end() + Journal.RECOVERY_MILLIS, this.journal.recoveredAt()) + queueMillis;
 			// An instance's idea of the database's time is off by up to a statement
 			long earliest = request.begin() - (isTimely ? 10 : 4500);
 			this.verdict.require(Promise.REQUEST_STARTS_ONE_RUN,
