@@ -81,6 +81,17 @@ class MessageDeliveryTests {
 	}
 
 	@Test
+	void callerMayReuseItsArrayAtOnce() {
+		byte[] content = bytes(1);
+		this.sender.messages().send(uri(this.receiver), "t", content);
+		content[0] = '2';
+		this.sender.messages().publish("t", content);
+		content[0] = '3';
+		this.cluster.run(1);
+		assertThat(this.received).containsExactly("1", "2");
+	}
+
+	@Test
 	void publishReachesSubscribersAndConnectsToNoOtherMember() {
 		Membership bystander = this.cluster.start();
 		List<String> unrelated = this.cluster.record(bystander, "other");

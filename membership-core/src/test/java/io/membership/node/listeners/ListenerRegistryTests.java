@@ -3,6 +3,7 @@ package io.membership.node.listeners;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.membership.Binary;
 import io.membership.Evidence;
 import io.membership.Evidence.Cause;
 import io.membership.Member;
@@ -28,6 +30,7 @@ import io.membership.Membership;
 import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.MembershipObserver;
+import io.membership.PublishedEvent;
 import io.membership.concurrent.ErrorReporter;
 import io.membership.concurrent.SlowCallMonitor;
 import io.membership.concurrent.Uninterruptibles;
@@ -74,6 +77,18 @@ class ListenerRegistryTests {
 		publish(5);
 		await(() -> incarnations.size() == 5 && this.listeners.backlog() == 4);
 		assertThat(incarnations).containsExactly(1L, 2L, 3L, 4L, 5L);
+	}
+
+	@Test
+	void publishedEventsWaitForASlowListenerUpToEightMegabytes() {
+		PublishedEventDispatcher published = this.listeners.published();
+		published.add(
+				(event) -> Uninterruptibles.await(TIMEOUT, (nanos) -> this.release.await(nanos, TimeUnit.NANOSECONDS)));
+		this.listeners.start("node");
+		PublishedEvent event = new PublishedEvent("e", Binary.of(new byte[65_000]), MemberUri.of("a", 1),
+				Duration.ZERO);
+		Collections.nCopies(200, event).forEach(published::enqueue);
+		assertThat(this.listeners.backlog()).isBetween(120, 130);
 	}
 
 	@Test

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
@@ -37,14 +39,23 @@ import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfigu
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.transaction.reactive.TransactionalEventPublisher;
+import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -86,6 +97,17 @@ class MembershipClusterEventAutoConfigurationTests {
 			assertThat(context.getBean(Listener.class).origins).isEmpty();
 			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("prices-changed");
 		}));
+	}
+
+	@Test
+	void lazyApplicationReceivesEvents() {
+		this.contextRunner
+			.withInitializer(
+					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+			.run((context) -> {
+				this.cluster.join().publish("stock-counted", Map.of("count", 1));
+				await().untilAsserted(() -> assertThat(received(context)).containsExactly(new StockCounted(1)));
+			});
 	}
 
 	@Test
@@ -173,6 +195,23 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
+	void eventOfAReactiveTransactionIsSentOnlyAfterItsCommit() {
+		this.contextRunner.run((context) -> {
+			TransactionalEventPublisher publisher = new TransactionalEventPublisher(context);
+			TransactionalOperator operator = TransactionalOperator.create(new EmptyReactiveTransactionManager());
+			operator
+				.execute((status) -> publisher.publishEvent(new InvoicesDue())
+					.doOnSuccess((nothing) -> status.setRollbackOnly()))
+				.blockLast();
+			operator
+				.execute((status) -> publisher.publishEvent(new StockCounted(1))
+					.doOnSuccess((nothing) -> assertThat(this.cluster.events()).isEmpty()))
+				.blockLast();
+			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("shop/stock-counted");
+		});
+	}
+
+	@Test
 	void oversizedEventIsRejectedWhenItIsPublished() {
 		PricesChanged large = new PricesChanged("x".repeat(2000), null, List.of());
 		this.transactionRunner.run((context) -> {
@@ -198,12 +237,47 @@ class MembershipClusterEventAutoConfigurationTests {
 	}
 
 	@Test
-	void eventStaysLocalWhileTheNodeIsNotRunning() {
+	void rejectedEventReachesNoLocalListenerThatIsEarlyAndAsynchronous() {
+		this.cluster.setBusy(true);
+		try (AnnotationConfigApplicationContext root = new AnnotationConfigApplicationContext(EarlyListener.class)) {
+			this.contextRunner.withParent(root).withUserConfiguration(EarlyListener.class).run((context) -> {
+				for (ApplicationContext publisher : List.of(context, root)) {
+					EarlyListener listener = publisher.getBean(EarlyListener.class);
+					assertThatExceptionOfType(EventRejectedException.class)
+						.isThrownBy(() -> publisher.publishEvent(new StockCounted(1)));
+					listener.tasks.forEach(Runnable::run);
+					assertThat(listener.events).isEmpty();
+				}
+			});
+		}
+	}
+
+	@Test
+	void eventOfAStoppedContextIsCheckedAtOnceAndSentAfterTheRestart() {
 		this.contextRunner.run((context) -> {
+			Membership node = context.getBean(Membership.class);
+			context.stop();
+			node.close();
+			context.publishEvent(new StockCounted(1));
+			assertThatExceptionOfType(InvalidPayloadException.class)
+				.isThrownBy(() -> context.publishEvent(new PricesChanged("x".repeat(2000), null, List.of())));
+			assertThat(this.cluster.events()).isEmpty();
+			node.start();
+			context.start();
+			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("shop/stock-counted");
+		});
+	}
+
+	@Test
+	void eventStaysLocalWhileTheNodeIsNotRunning(CapturedOutput output) {
+		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
+			context.getBean(CounterDefinition.MicrometerSink.class).bindTo(context.getBean(MeterRegistry.class));
 			context.getBean(Membership.class).close();
 			context.publishEvent(new StockCounted(1));
 			assertThat(received(context)).hasSize(1);
 			assertThat(this.cluster.events()).isEmpty();
+			assertThat(count(context, "stock-counted", "refused")).isOne();
+			assertThat(output).contains("An event was delivered only locally");
 		});
 	}
 
@@ -229,6 +303,8 @@ class MembershipClusterEventAutoConfigurationTests {
 			sender.publish("java.lang.String", "a");
 			sender.publish("other", Map.of());
 			sender.publish("membership.other", Map.of());
+			sender.publish("sho/stock-counted", Map.of("count", 1));
+			sender.publish("shop-archive/stock-counted", Map.of("count", 2));
 			sender.publish("stock-counted", Map.of("count", "many"));
 			sender.publish("stock-counted", Map.of("count", 7, "later", true));
 			sender.publish("invoices-due", null);
@@ -461,6 +537,54 @@ class MembershipClusterEventAutoConfigurationTests {
 	static class Signal {
 
 		transient String local = "only here";
+
+	}
+
+	/** A listener with an early order, in a context that calls listeners later. */
+	static class EarlyListener {
+
+		private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
+
+		private final List<Object> events = new CopyOnWriteArrayList<>();
+
+		@Bean
+		SimpleApplicationEventMulticaster applicationEventMulticaster() {
+			SimpleApplicationEventMulticaster multicaster = new SimpleApplicationEventMulticaster();
+			multicaster.setTaskExecutor(this.tasks::add);
+			return multicaster;
+		}
+
+		@EventListener
+		@Order(Ordered.HIGHEST_PRECEDENCE + 1)
+		void on(StockCounted event) {
+			this.events.add(event);
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	static class EmptyReactiveTransactionManager extends AbstractReactiveTransactionManager {
+
+		@Override
+		protected Object doGetTransaction(TransactionSynchronizationManager manager) {
+			return new Object();
+		}
+
+		@Override
+		protected Mono<Void> doBegin(TransactionSynchronizationManager manager, Object transaction,
+				TransactionDefinition definition) {
+			return Mono.empty();
+		}
+
+		@Override
+		protected Mono<Void> doCommit(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+			return Mono.empty();
+		}
+
+		@Override
+		protected Mono<Void> doRollback(TransactionSynchronizationManager manager, GenericReactiveTransaction status) {
+			return Mono.empty();
+		}
 
 	}
 

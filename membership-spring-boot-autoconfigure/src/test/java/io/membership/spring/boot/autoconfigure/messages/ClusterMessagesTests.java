@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.messages;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -19,6 +20,7 @@ import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.MessageGap;
 import io.membership.TopicRegistration;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.autoconfigure.messages.MessageApplications.Price;
 import io.membership.spring.boot.messages.ClusterMessages;
 import io.membership.spring.boot.messages.ClusterReplies;
@@ -33,12 +35,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.reactivestreams.Subscription;
+import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.util.unit.DataSize;
 
 import static io.membership.spring.boot.autoconfigure.messages.MessageApplications.TIMEOUT;
@@ -116,11 +123,19 @@ class ClusterMessagesTests {
 	}
 
 	@Test
-	void responderEndsWithItsContext() {
-		ConfigurableApplicationContext closing = this.applications.start();
+	void streamsAndRespondersEndWithTheirContext() {
+		ConfigurableApplicationContext closing = this.applications.start(DrainListener.class);
+		CompletableFuture<Boolean> stream = messages(closing).topic("ending", String.class)
+			.reactor()
+			.flux()
+			.hasElements()
+			.toFuture();
+		CompletableFuture<Boolean> isCompleteBeforeTheDrain = closing.getBean(DrainListener.class).called
+			.thenApply((event) -> stream.isDone());
 		Membership node = node(closing);
 		messages(closing).respond("ending", String.class, String::length);
 		closing.close();
+		assertThat(isCompleteBeforeTheDrain).isCompletedWithValue(true);
 		assertThatNoException().isThrownBy(() -> node.messages().respond("ending", (request) -> request.content()));
 	}
 
@@ -166,6 +181,65 @@ class ClusterMessagesTests {
 		await().untilAsserted(() -> assertThat(all).containsExactly(1, 2));
 		assertThat(even).containsExactly(2);
 		assertThat(closed).isEmpty();
+	}
+
+	@Test
+	void streamKeepsEveryFilterOfItsTopic() {
+		ClusterTopic<Integer> topic = messages(this.client).topic("filtered", Integer.class);
+		CompletableFuture<Integer> first = topic.filter((value) -> value % 2 == 0)
+			.withBufferSize(DataSize.ofKilobytes(10))
+			.withHeartbeat(TIMEOUT)
+			.filter((value) -> value % 3 == 0)
+			.reactor()
+			.flux()
+			.next()
+			.toFuture();
+		IntStream.rangeClosed(1, 6).forEach(topic::publish);
+		assertThat(first).succeedsWithin(TIMEOUT).isEqualTo(6);
+	}
+
+	@Test
+	void instanceReceivesATopicUntilItsLastSubscriberIsClosed() {
+		ClusterTopic<Price> topic = messages(this.client).topic("ended", Price.class);
+		TopicRegistration first = topic.subscribe((price, sender) -> {
+		});
+		TopicRegistration last = topic.subscribe((price, sender) -> {
+		});
+		first.close();
+		assertThatNoException().isThrownBy(() -> topic.send(uri(this.client), TEA));
+		last.close();
+		assertThatExceptionOfType(MessageException.class).isThrownBy(() -> topic.send(uri(this.client), TEA))
+			.extracting(MessageException::reason)
+			.isEqualTo(MessageFailure.NO_HANDLER);
+	}
+
+	@Test
+	void webFluxStreamRepeatsItsHeartbeatAndNamesAGapOfItsTopic() {
+		List<ServerSentEvent<String>> events = new CopyOnWriteArrayList<>();
+		Disposable stream = messages(this.client).topic("browser", Price.class)
+			.withHeartbeat(Duration.ofMillis(10))
+			.webFlux()
+			.serverSentEvents()
+			.subscribe(events::add);
+		try {
+			node(this.client).messages().publish("browser", wrap("unreadable"));
+			await().untilAsserted(() -> {
+				assertThat(events).filteredOn((event) -> event.comment() != null).hasSizeGreaterThan(1);
+				assertThat(events).filteredOn((event) -> event.data() != null)
+					.extracting(ServerSentEvent::event)
+					.containsExactly("gap");
+			});
+		}
+		finally {
+			stream.dispose();
+		}
+	}
+
+	@Test
+	void streamsHaveABufferOfOneMebibyteAndAHeartbeatEveryFifteenSeconds() {
+		TopicSettings<Price> defaults = TopicSettings.defaults("prices", Price.class);
+		assertThat(defaults.bufferBytes()).isEqualTo(DataSize.ofMegabytes(1).toBytes());
+		assertThat(defaults.heartbeat()).hasSeconds(15);
 	}
 
 	@Test
@@ -230,6 +304,15 @@ class ClusterMessagesTests {
 	}
 
 	@Test
+	void askWithMembersAsksNoOtherMember() {
+		ClusterReplies<Price> result = messages(this.client)
+			.ask(List.of(uri(this.client)), "price", "tea", Price.class, TIMEOUT)
+			.join();
+		assertThat(result.replies()).isEmpty();
+		assertThat(result.failures()).containsOnlyKeys(uri(this.client));
+	}
+
+	@Test
 	void askKeepsOtherRepliesIfOneIsUnreadable() {
 		TopicRegistration registration = messages(this.client).respond("price", String.class, String::length);
 		try (registration) {
@@ -273,6 +356,18 @@ class ClusterMessagesTests {
 	}
 
 	record Circle(int radius) implements Shape {
+	}
+
+	static class DrainListener {
+
+		private final CompletableFuture<ContextClosedEvent> called = new CompletableFuture<>();
+
+		@EventListener
+		@Order(ShutdownOrder.DRAIN)
+		void on(ContextClosedEvent event) {
+			this.called.complete(event);
+		}
+
 	}
 
 	static class Handlers {
