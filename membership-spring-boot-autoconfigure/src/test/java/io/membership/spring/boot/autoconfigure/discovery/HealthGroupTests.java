@@ -1,11 +1,13 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceLookup;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.HealthGroupCheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -73,6 +75,24 @@ class HealthGroupTests {
 			assertThat(context.getBean(ServiceLookup.class).instancesOfAnyProtocol("orders")).hasSize(1);
 			assertThat(this.checkingThread).isEqualTo("membership-health-group");
 		});
+	}
+
+	@Test
+	void groupIsDownWithDownOrOutOfServiceOrAStatusThatItMapsTo5xx() {
+		String mapping = "management.endpoint.health.group.traffic.status.http-mapping.";
+		this.runner
+			.withPropertyValues(mapping + "down=200", mapping + "out-of-service=200", mapping + "fatal=500",
+					mapping + "busy=429",
+					"management.endpoint.health.group.traffic.status.order=fatal,down,out-of-service,busy,up,unknown")
+			.run((context) -> {
+				BooleanSupplier isUp = HealthGroupCheck.create("traffic", context);
+				Map.of("UP", true, "UNKNOWN", true, "BUSY", true, "DOWN", false, "OUT_OF_SERVICE", false, "FATAL",
+						false)
+					.forEach((status, expected) -> {
+						this.database = new Status(status);
+						assertThat(isUp.getAsBoolean()).as(status).isEqualTo(expected);
+					});
+			});
 	}
 
 	@Test

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
 import java.net.URI;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,17 +11,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.discovery.internal.cache.LoadBalancerCacheEvictor;
+import io.membership.spring.boot.autoconfigure.discovery.internal.calls.WebClientCancellationReporter;
+import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.PassiveHealthCheck;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.DoubtfulInstances;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceChangeListener;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.FinalActions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -57,9 +69,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.reactive.function.client.WebClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 /**
@@ -92,6 +106,8 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.hasSingleBean(MembershipServiceRegistry.class)
 			.hasSingleBean(AutoServiceRegistration.class)
 			.hasSingleBean(LoadBalancerCacheEvictor.class)
+			.hasSingleBean(PassiveHealthCheck.class)
+			.hasSingleBean(WebClientCancellationReporter.class)
 			.hasSingleBean(DiscoveryClientHealthIndicator.class));
 	}
 
@@ -137,6 +153,42 @@ class MembershipDiscoveryAutoConfigurationTests {
 			.isEqualTo(DiscoveryClient.DEFAULT_ORDER));
 	}
 
+	@Test
+	void passiveHealthChecksCanBeDisabled() {
+		this.contextRunner.withPropertyValues("membership.discovery.passive-health-checks=false")
+			.run((context) -> assertThat(context).doesNotHaveBean(PassiveHealthCheck.class));
+	}
+
+	@Test
+	void loadBalancerPrefersItsOwnZoneProperty() {
+		MembershipDiscoveryProperties properties = new MembershipDiscoveryProperties();
+		properties.setZone("eu-1");
+		MockEnvironment environment = new MockEnvironment().withProperty("spring.cloud.loadbalancer.zone", "eu-2");
+		assertThat(
+				new MembershipLoadBalancerAutoConfiguration().membershipLoadBalancerZoneConfig(properties, environment)
+					.getZone())
+			.isEqualTo("eu-2");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ ", 0", "true, 1" })
+	void suspectsAreFoundOnlyIfIncluded(Boolean includeSuspects, int expected) {
+		MembershipDiscoveryProperties properties = new MembershipDiscoveryProperties();
+		if (includeSuspects != null) {
+			properties.setIncludeSuspects(includeSuspects);
+		}
+		Member suspect = new Member(MemberUri.parse("a:1"), MemberStatus.SUSPECT, 1,
+				Map.of("discovery", Map.of("s", "orders", "p", 80)), Instant.EPOCH, null, null, null);
+		Membership node = mock(Membership.class);
+		given(node.members()).willReturn(Map.of(suspect.uri(), suspect));
+		ServiceIndex index = new ServiceIndex();
+		new MembershipDiscoveryAutoConfiguration()
+			.membershipServiceIndexUpdater(node, index, new DoubtfulInstances(), properties, new MembershipProperties(),
+					new StaticListableBeanFactory().getBeanProvider(ServiceChangeListener.class), new FinalActions())
+			.start();
+		assertThat(index.instances("orders")).hasSize(expected);
+	}
+
 	// Optional dependencies
 
 	@Test
@@ -156,13 +208,13 @@ class MembershipDiscoveryAutoConfigurationTests {
 	void beansBackOffWithoutTheirOptionalDependencies() {
 		this.contextRunner.withClassLoader(new FilteredClassLoader(LoadBalancerCacheManager.class))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
-				.doesNotHaveBean("membership.loadBalancerCacheEviction"));
+				.doesNotHaveBean(LoadBalancerCacheEvictor.class));
 		this.contextRunner.withClassLoader(new FilteredClassLoader(WebClient.class))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
 				.doesNotHaveBean(ReactiveDiscoveryClient.class));
 		this.contextRunner.withClassLoader(new FilteredClassLoader("reactor"))
 			.run((context) -> assertThat(context).hasSingleBean(MembershipDiscoveryClient.class)
-				.doesNotHaveBean("membership.reactiveDiscoveryClient"));
+				.doesNotHaveBean(MembershipReactiveDiscoveryClient.class));
 	}
 
 	@Test
@@ -394,6 +446,10 @@ class MembershipDiscoveryAutoConfigurationTests {
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
 			.withPropertyValues("membership.discovery.port=8080")
 			.run((context) -> {
+				assertThat(
+						context.getBeanFactory().containsSingleton(context.getBeanNamesForType(ShutdownDrain.class)[0]))
+					.as("the drain must exist to see when the instance is taken out of service")
+					.isTrue();
 				ready(context);
 				awaitInstances(context, "orders", 1);
 			});

@@ -41,6 +41,17 @@ class ServiceSettingsFactoryTests {
 	}
 
 	@Test
+	void serviceInheritsEverySettingThatItDoesNotOverride() {
+		ServiceSettingsLookup settings = bind("warm-up=30s", "least-busy=true", "balance-zones=true",
+				"outlier-detection.enabled=true", "outlier-detection.failure-statuses=502",
+				"outlier-detection.failure-margin=30", "outlier-detection.minimum-calls=20",
+				"outlier-detection.max-ejected-percent=40", "services.orders.affinity.header=X-User");
+		assertThat(settings.of("orders")).isEqualTo(
+				new ServiceSettings(Duration.ofSeconds(30), true, new ServiceSettings.Affinity(null, "X-User", null),
+						true, new ServiceSettings.OutlierDetection(Set.of(502), 30, 20, 40)));
+	}
+
+	@Test
 	void affinityOfAServiceReplacesAllInheritedNames() {
 		ServiceSettingsLookup settings = bind("affinity.header=X-User", "services.carts.affinity.cookie=cart",
 				"services.search.affinity.enabled=false", "services.orders.least-busy=true");

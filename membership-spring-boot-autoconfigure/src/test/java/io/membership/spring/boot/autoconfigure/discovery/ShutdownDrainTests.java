@@ -13,11 +13,20 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
+import io.membership.net.Platform;
+import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -87,6 +96,47 @@ class ShutdownDrainTests {
 		addMember("caller:1", MemberStatus.LEFT);
 		close(start(null));
 		assertThat(this.waits).isEmpty();
+	}
+
+	@Test
+	void instanceWaitsForASuspectCaller() {
+		addMember("caller:1", MemberStatus.SUSPECT);
+		close(start(null));
+		assertThat(this.waits).hasSize(1);
+	}
+
+	@Test
+	void closingThreadWaitsAlthoughEventsAreAsynchronous() {
+		SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+		events.setTaskExecutor((task) -> this.waits.add("on another thread"));
+		events.addApplicationListener(start(null));
+		events.multicastEvent(new ContextClosedEvent(this.context));
+		assertThat(this.waits).containsExactly("PT2S as REFUSING_TRAFFIC");
+	}
+
+	/** The thread is interrupted beforehand, so that the real wait ends immediately. */
+	@ParameterizedTest
+	@CsvSource({ "false, , true", "false, PT0S, false", "true, , false", "true, PT5M, true" })
+	@ExtendWith(OutputCaptureExtension.class)
+	void defaultDelayIsZeroOnlyWithACustomPlatform(boolean hasCustomPlatform, Duration delay, boolean isWaitExpected,
+			CapturedOutput output) {
+		Duration period = Duration.ofMinutes(1);
+		given(this.membership.options()).willReturn(MembershipOptions.builder()
+			.protocolPeriod(period)
+			.antiEntropyPeriod(period)
+			.suspectTimeout(period.multipliedBy(5))
+			.build());
+		this.properties.setDrainDelay(delay);
+		StaticListableBeanFactory beans = new StaticListableBeanFactory(
+				hasCustomPlatform ? Map.of("platform", LoopbackPlatform.INSTANCE) : Map.of());
+		ShutdownDrain drain = new MembershipServiceRegistryAutoConfiguration().membershipShutdownDrain(this.properties,
+				this.membership, this.registry, this.registration, this.context, beans.getBeanProvider(Platform.class));
+		this.registry.register(this.registration);
+		this.registry.setReady(true);
+		Thread.currentThread().interrupt();
+		close(drain);
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(output.getAll().contains("for the last calls to this instance")).isEqualTo(isWaitExpected);
 	}
 
 	@Test

@@ -84,6 +84,9 @@ class UnreachableInstanceTests {
 		try (ConfigurableApplicationContext client = client()) {
 			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
+			assertThat(client.getBean(DiscoveryClient.class).getInstances("orders")).hasSize(2);
+			assertThat(client.getBean(ReactiveDiscoveryClient.class).getInstances("orders").collectList().block())
+				.hasSize(2);
 			client.getBean(ManualClock.class).advance(Duration.ofSeconds(1));
 			assertThat(failures(client, caller)).isOne();
 			assertThat(failures(client, caller)).isZero();
@@ -114,17 +117,6 @@ class UnreachableInstanceTests {
 			finally {
 				late.stop(0);
 			}
-		}
-	}
-
-	@Test
-	@Tag("slow")
-	void discoveryClientsStillReturnEjectedInstances() {
-		try (ConfigurableApplicationContext client = client()) {
-			assertThat(failures(client, Caller.REST_CLIENT)).isOne();
-			assertThat(client.getBean(DiscoveryClient.class).getInstances("orders")).hasSize(2);
-			assertThat(client.getBean(ReactiveDiscoveryClient.class).getInstances("orders").collectList().block())
-				.hasSize(2);
 		}
 	}
 

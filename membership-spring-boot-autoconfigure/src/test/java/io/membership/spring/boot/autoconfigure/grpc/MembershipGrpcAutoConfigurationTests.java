@@ -59,7 +59,6 @@ import static org.mockito.Mockito.verifyNoInteractions;
 /**
  * Tests that Spring gRPC channels discover their servers in the cluster.
  */
-@Tag("slow")
 class MembershipGrpcAutoConfigurationTests {
 
 	private final List<Server> servers = new ArrayList<>();
@@ -79,6 +78,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void callsFollowServersThatJoinAndLeave() {
 		// The first application in this JVM belongs to a different cluster
 		this.runner.run((unrelated) -> this.publishingRunner.run((context) -> {
@@ -110,6 +110,7 @@ class MembershipGrpcAutoConfigurationTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "round_robin", "pick_first" })
+	@Tag("slow")
 	void channelForgetsTheLastServerAlthoughItsPortStaysOpen(String policy) {
 		this.runner.run((context) -> {
 			ManagedChannel channel = buildChannel(context, policy);
@@ -132,6 +133,7 @@ class MembershipGrpcAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("slow")
 	void newChannelFindsServersBeforeTheNodeStartsAndAfterItStops() throws IOException {
 		try (LoopbackCluster cluster = new LoopbackCluster()) {
 			Membership server = cluster.start(grpcInstance(1));

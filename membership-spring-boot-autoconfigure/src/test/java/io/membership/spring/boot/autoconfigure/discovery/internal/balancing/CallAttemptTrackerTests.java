@@ -1,15 +1,21 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.balancing;
 
+import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
+import org.springframework.http.HttpMethod;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,6 +69,17 @@ class CallAttemptTrackerTests {
 		assertThat(equalCall).isEqualTo(this.call);
 		candidatesAfter(this.call, this.a);
 		assertThat(candidatesAfter(equalCall, this.b)).containsExactly(this.a, this.c);
+	}
+
+	@Test
+	void retryOfAGatewayAvoidsTheInstancesThatItHasCalled() {
+		Map<String, Object> attributes = Map.of("GatewayServerMvc.gatewayAttributes", new HashMap<>());
+		Request<Object> request = new DefaultRequest<>(
+				new RequestDataContext(new RequestData(HttpMethod.GET, URI.create("/"), null, null, attributes)));
+		this.tracker.onStartRequest(request, new DefaultResponse(this.a));
+		this.tracker.onStartRequest(request, new DefaultResponse(this.c));
+		assertThat(this.tracker.earlierAttempts(request).selectUntried(List.of(this.a, this.b, this.c)))
+			.containsExactly(this.b);
 	}
 
 	private List<ServiceInstance> candidatesAfter(RequestData request, ServiceInstance previous) {

@@ -1,12 +1,16 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.balancing;
 
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.ConnectException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -41,6 +45,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.DeferringLoadBalancerInterceptor;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
@@ -55,11 +60,13 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpMethod;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 import org.springframework.mock.http.client.MockClientHttpResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
@@ -137,11 +144,15 @@ class MembershipBalanceAutoConfigurationTests {
 	@Test
 	void settingsOfOneServiceDoNotAffectAnother() {
 		this.runner
-			.withPropertyValues("membership.discovery.services.orders.balance-zones=true", "membership.payload.zone=a")
+			.withPropertyValues("membership.discovery.services.orders.balance-zones=true", "membership.payload.zone=a",
+					"membership.discovery.services.orders.warm-up=1h")
 			.run((context) -> {
-				join(context, LoopbackCluster.builder(), Map.of("p", 1, "z", "a"));
+				join(context, LoopbackCluster.builder(),
+						Map.of("p", 1, "z", "a", "b", Platform.REAL.wallMicros() / 1_000_000));
 				assertThat(ports(context)).containsOnly(1);
-				assertThat(reasons(context)).singleElement().asString().startsWith("own zone a");
+				assertThat(reasons(context)).singleElement()
+					.asString()
+					.matches("warming up, at \\d+ %; own zone a[^;]*");
 				assertThat(context.getBean(LoadBalancerClientFactory.class).getInstance("billing"))
 					.isInstanceOf(RoundRobinLoadBalancer.class);
 			});
@@ -251,6 +262,24 @@ class MembershipBalanceAutoConfigurationTests {
 		});
 	}
 
+	@Test
+	void callsWithTheSameAttributeGoToOneInstanceAndRetriesToEachOtherInTurn() {
+		runWithThreeInstances((context) -> {
+			List<Integer> attempts = attemptsOfFailingCall(context);
+			assertThat(attempts.subList(0, 3)).containsExactlyInAnyOrder(1, 2, 3);
+			assertThat(attempts.subList(3, 6)).isEqualTo(attempts.subList(0, 3));
+			for (int i = 0; i < 5; i++) {
+				assertThat(attemptsOfFailingCall(context)).isEqualTo(attempts);
+			}
+		});
+	}
+
+	@Test
+	void retriesStayOnTheInstanceOfTheKeyIfAvoidanceIsTurnedOff() {
+		runWithThreeInstances((context) -> assertThat(Set.copyOf(attemptsOfFailingCall(context))).hasSize(1),
+				"spring.cloud.loadbalancer.retry.avoid-previous-instance=false");
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "warm-up, 30, '', 30s", "affinity.header, X-User: ann, '', without its value",
 			"balance-zones, true, '', membership.payload.zone", "balance-zones, true, a, zone-preference",
@@ -263,6 +292,35 @@ class MembershipBalanceAutoConfigurationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.hasMessageContainingAll("membership.discovery." + name, remedy));
+	}
+
+	private void runWithThreeInstances(Consumer<ApplicationContext> test, String... properties) {
+		this.runner
+			.withConfiguration(AutoConfigurations
+				.of(org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration.class))
+			.withPropertyValues("membership.suspicion-enabled=false",
+					"membership.discovery.services.orders.affinity.attribute=user",
+					"spring.cloud.loadbalancer.retry.max-retries-on-next-service-instance=5")
+			.withPropertyValues(properties)
+			.run((context) -> {
+				IntStream.of(1, 2, 3)
+					.forEach((port) -> join(context, LoopbackCluster.builderWithoutSuspicion(), Map.of("p", port)));
+				test.accept(context);
+			});
+	}
+
+	/** Returns the ports that a call of a load-balanced {@code RestClient} tries. */
+	private static List<Integer> attemptsOfFailingCall(ApplicationContext context) {
+		MockClientHttpRequest call = new MockClientHttpRequest(HttpMethod.GET, "http://orders");
+		call.getAttributes().put("user", "ann");
+		List<Integer> ports = new ArrayList<>();
+		assertThatIOException().isThrownBy(() -> context.getBean(DeferringLoadBalancerInterceptor.class)
+			.intercept(call, new byte[0], (attempt, body) -> {
+				ports.add(attempt.getURI().getPort());
+				throw new IOException("Connection reset");
+			}));
+		assertThat(ports).hasSize(6);
+		return ports;
 	}
 
 	private Membership join(ApplicationContext context, MembershipBuilder builder, Map<String, Object> fields) {

@@ -5,6 +5,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstance;
@@ -30,6 +31,9 @@ import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.client.loadbalancer.ResponseData;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,10 +60,7 @@ class PassiveHealthCheckTests {
 	private final ServiceSettingsLookup settings = new ServiceSettingsLookup(
 			new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, false, null), Map.of());
 
-	private final CallTracker calls = new CallTracker(this.settings, new InstanceLoadTracker(() -> this.now),
-			new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf, this.index, this.ejected,
-					new LoadBalancerCacheEvictor(new DefaultListableBeanFactory(), (delay) -> Runnable::run),
-					this.settings, new DefaultListableBeanFactory()));
+	private final CallTracker calls = tracker(this.settings);
 
 	@BeforeEach
 	void setUp() {
@@ -86,6 +87,24 @@ class PassiveHealthCheckTests {
 		complete(Status.FAILED, new ConnectException(), new DefaultResponse(other(80)));
 		assertThat(this.ejected.isEjected(this.instance)).isTrue();
 		then(this.membership).should().doubt(this.instance.getMemberUri());
+	}
+
+	@Test
+	void outlierDetectionUsesTheSettingsOfTheCalledService() {
+		ServiceSettingsLookup ofOrders = new ServiceSettingsLookup(this.settings.defaults(),
+				Map.of("orders", new ServiceSettings(Duration.ZERO, false, ServiceSettings.Affinity.NONE, false,
+						new ServiceSettings.OutlierDetection(Set.of(429), 20, 10, 50))));
+		CallTracker tracker = tracker(ofOrders);
+		MembershipServiceInstance healthy = TestServiceInstances.instance("b:1", Map.of("s", "orders", "p", 80));
+		this.index.update(healthy.getMemberUri(), healthy);
+		for (int i = 0; i < 40; i++) {
+			Request<Object> request = new DefaultRequest<>();
+			DefaultResponse chosen = new DefaultResponse((i % 2 == 0) ? healthy : this.instance);
+			tracker.onStartRequest(request, chosen);
+			tracker.onComplete(new CompletionContext<>(Status.SUCCESS, request, chosen,
+					new ResponseData(HttpStatusCode.valueOf((i % 2 == 0) ? 200 : 429), new HttpHeaders(), null, null)));
+		}
+		assertThat(this.ejected.describeEjection(this.instance)).contains("of its last");
 	}
 
 	@Test
@@ -124,6 +143,13 @@ class PassiveHealthCheckTests {
 			}
 		}
 		then(this.membership).shouldHaveNoInteractions();
+	}
+
+	private CallTracker tracker(ServiceSettingsLookup lookup) {
+		return new CallTracker(lookup, new InstanceLoadTracker(() -> this.now),
+				new PassiveHealthCheck(this.membership, TestServiceInstances::memberOf, this.index, this.ejected,
+						new LoadBalancerCacheEvictor(new DefaultListableBeanFactory(), (delay) -> Runnable::run),
+						lookup, new DefaultListableBeanFactory()));
 	}
 
 	private void complete(Status status, @Nullable Throwable error, @Nullable Response<ServiceInstance> response) {

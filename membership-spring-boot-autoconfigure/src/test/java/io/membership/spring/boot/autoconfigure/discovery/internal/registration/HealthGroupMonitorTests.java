@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -111,10 +112,39 @@ class HealthGroupMonitorTests {
 		};
 		runUntil(end);
 		assertThat(this.published).containsExactly(false, true, false);
-		assertThat(hanging).hasValue(HealthGroupMonitor.MAX_RUNNING_CHECKS);
+		assertThat(hanging).hasValue(4);
 		this.check = () -> true;
 		run(3);
 		assertThat(this.published).last().isEqualTo(true);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "4999, true", "5001, false" })
+	void checkThatTakesMoreThanFiveSecondsCountsAsDown(long millis, boolean isUp) {
+		run(1);
+		this.check = () -> {
+			runUntil(this.now + TimeUnit.MILLISECONDS.toNanos(millis));
+			return true;
+		};
+		run(1);
+		assertThat(this.published).last().isEqualTo(isUp);
+	}
+
+	@Test
+	void holdTimeOfAFlappingGroupDoublesUpToAMinute() {
+		run(1);
+		List<Integer> holdSeconds = new ArrayList<>();
+		for (int i = 0; i < 7; i++) {
+			this.check = () -> false;
+			run(2);
+			this.check = () -> true;
+			int seconds = 0;
+			for (; seconds < 300 && !this.published.get(this.published.size() - 1); seconds += 2) {
+				run(2);
+			}
+			holdSeconds.add(seconds);
+		}
+		assertThat(holdSeconds).containsExactly(2, 4, 8, 16, 32, 60, 60);
 	}
 
 	@ParameterizedTest

@@ -36,6 +36,7 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.WebServer;
+import org.springframework.boot.web.server.context.ConfigurableWebServerApplicationContext;
 import org.springframework.boot.web.server.servlet.ServletWebServerFactory;
 import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
 import org.springframework.context.ApplicationContext;
@@ -91,6 +92,9 @@ class LocalWebServerTests {
 	@Test
 	void secondServerIsRegisteredOnlyAfterTheFirstHasStopped() {
 		this.parentRunner.run((parent) -> {
+			child(parent, 9001).withInitializer(
+					(context) -> ((ConfigurableWebServerApplicationContext) context).setServerNamespace("management"))
+				.run((management) -> assertThat(instance(parent)).as("a management server is not a service").isNull());
 			child(parent, 8080).withConfiguration(DISCOVERY).run((first) -> {
 				child(parent, 8081).run((second) -> assertThat(instance(parent).getPort()).isEqualTo(8080));
 				assertThat(instance(parent).getPort()).isEqualTo(8080);
