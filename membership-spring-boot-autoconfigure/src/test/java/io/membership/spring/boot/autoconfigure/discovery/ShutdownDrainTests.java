@@ -14,6 +14,7 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalWebServer;
 import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -127,16 +129,21 @@ class ShutdownDrainTests {
 			.suspectTimeout(period.multipliedBy(5))
 			.build());
 		this.properties.setDrainDelay(delay);
-		StaticListableBeanFactory beans = new StaticListableBeanFactory(
-				hasCustomPlatform ? Map.of("platform", LoopbackPlatform.INSTANCE) : Map.of());
-		ShutdownDrain drain = new MembershipServiceRegistryAutoConfiguration().membershipShutdownDrain(this.properties,
-				this.membership, this.registry, this.registration, this.context, beans.getBeanProvider(Platform.class));
-		this.registry.register(this.registration);
-		this.registry.setReady(true);
+		Map<String, Object> beans = hasCustomPlatform ? Map.of("platform", LoopbackPlatform.INSTANCE) : Map.of();
+		ShutdownDrain drain = startAutoConfigured(beans);
 		Thread.currentThread().interrupt();
 		close(drain);
 		assertThat(Thread.interrupted()).isTrue();
 		assertThat(output.getAll().contains("for the last calls to this instance")).isEqualTo(isWaitExpected);
+	}
+
+	@Test
+	void instanceIsDrainedWhenTheChildContextOfItsWebServerCloses() {
+		ApplicationContext child = new GenericApplicationContext(this.context);
+		this.describer.setServer(new LocalWebServer(child, 80, null, null));
+		this.properties.setDrainDelay(Duration.ZERO);
+		startAutoConfigured(Map.of()).onApplicationEvent(new ContextClosedEvent(child));
+		assertThat(this.registry.<String>getStatus(this.registration)).isEqualTo("REFUSING_TRAFFIC");
 	}
 
 	@Test
@@ -164,6 +171,15 @@ class ShutdownDrainTests {
 
 	private ShutdownDrain start(Duration delay) {
 		ShutdownDrain drain = create(delay);
+		this.registry.register(this.registration);
+		this.registry.setReady(true);
+		return drain;
+	}
+
+	private ShutdownDrain startAutoConfigured(Map<String, Object> beans) {
+		ObjectProvider<Platform> platform = new StaticListableBeanFactory(beans).getBeanProvider(Platform.class);
+		ShutdownDrain drain = new MembershipServiceRegistryAutoConfiguration().membershipShutdownDrain(this.properties,
+				this.membership, this.registry, this.registration, this.context, platform);
 		this.registry.register(this.registration);
 		this.registry.setReady(true);
 		return drain;
