@@ -1,15 +1,22 @@
 package io.membership.spring.boot.autoconfigure;
 
+import java.security.Principal;
+
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpointWebExtension;
 import io.membership.spring.boot.autoconfigure.internal.LibraryBuild;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link MembershipEndpointAutoConfiguration}.
@@ -38,6 +45,22 @@ class MembershipEndpointAutoConfigurationTests {
 				assertThat(response.clusterName()).isEqualTo("shop");
 				assertThat(response.version()).isEqualTo(LibraryBuild.VERSION).doesNotContain("${");
 				assertThat(response.commit()).isEqualTo(LibraryBuild.COMMIT).doesNotContain("${");
+			});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "roles=admin, ******", "show-values=when-authorized, eu-1" })
+	void metadataIsShownOnlyIfEnabledAndOnlyToTheConfiguredRoles(String property, String shownToAdmin) {
+		this.contextRunner
+			.withPropertyValues("management.endpoints.web.exposure.include=membership", "membership.payload.zone=eu-1",
+					"management.endpoint.membership.roles=admin", "management.endpoint.membership." + property)
+			.run((context) -> {
+				MembershipEndpointWebExtension endpoint = context.getBean(MembershipEndpointWebExtension.class);
+				SecurityContext user = mock();
+				given(user.getPrincipal()).willReturn((Principal) () -> "user");
+				assertThat(endpoint.membership(user).getBody().self().payload()).containsEntry("zone", "******");
+				given(user.isUserInRole("admin")).willReturn(true);
+				assertThat(endpoint.membership(user).getBody().self().payload()).containsEntry("zone", shownToAdmin);
 			});
 	}
 

@@ -6,7 +6,9 @@ import java.util.Map;
 import io.membership.EncryptionKey;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
+import io.membership.spring.boot.autoconfigure.internal.actuator.KeyMaskingJsonDecoder;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -15,13 +17,25 @@ import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServic
 import org.springframework.boot.actuate.endpoint.jmx.JmxOperationParameter;
 import org.springframework.boot.actuate.endpoint.jmx.annotation.JmxEndpointDiscoverer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
+import org.springframework.mock.web.server.MockServerWebExchange;
 import org.springframework.test.web.servlet.client.RestTestClient;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.reactive.BindingContext;
+import org.springframework.web.reactive.result.method.annotation.RequestBodyMethodArgumentResolver;
+import org.springframework.web.servlet.mvc.method.annotation.RequestResponseBodyMethodProcessor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,6 +55,18 @@ class MembershipKeysEndpointAutoConfigurationTests {
 		.withConfiguration(
 				AutoConfigurations.of(MembershipAutoConfiguration.class, MembershipKeysEndpointAutoConfiguration.class))
 		.withPropertyValues(LoopbackCluster.properties("management.endpoints.web.exposure.include=*"));
+
+	private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+
+	@AfterEach
+	void stopLoggingRequestBodies() {
+		setLevelOfRequestBodies(null);
+	}
+
+	private void setLevelOfRequestBodies(LogLevel level) {
+		this.logging.setLogLevel(RequestResponseBodyMethodProcessor.class.getName(), level);
+		this.logging.setLogLevel(KeyMaskingJsonDecoder.class.getName(), level);
+	}
 
 	@Test
 	void endpointIsDisabledByDefault() {
@@ -78,9 +104,17 @@ class MembershipKeysEndpointAutoConfigurationTests {
 		try (LoopbackCluster cluster = new LoopbackCluster();
 				ConfigurableApplicationContext application = TestApplication.run("test.needs=actuator,json",
 						"membership.encryption.key=" + OLD, "membership.encryption.allow-remote-rotation=true",
-						"management.endpoints.web.exposure.include=membershipkeys",
+						"management.endpoints.web.exposure.include=membershipkeys,env",
+						"management.endpoint.env.show-values=always", "cluster-key=" + OLD,
 						"management.endpoint.membershipkeys.access=UNRESTRICTED")) {
 			RestTestClient client = TestApplication.client(application);
+			client.get()
+				.uri("/actuator/env/cluster-key")
+				.exchange()
+				.expectBody()
+				.jsonPath("$.property.value")
+				.isEqualTo("******");
+			setLevelOfRequestBodies(LogLevel.DEBUG);
 			Membership node = application.getBean(Membership.class);
 			Membership peer = cluster
 				.start(LoopbackCluster.builder().encryptionKey(EncryptionKey.of(OLD)).seeds(node.myself().uri()));
@@ -105,8 +139,30 @@ class MembershipKeysEndpointAutoConfigurationTests {
 				.expectStatus()
 				.isOk();
 			assertThat(peer.encryption().keys()).containsExactly(EncryptionKey.of(NEW));
-			assertThat(output).doesNotContain("AQAAAAAA");
+			assertThat(output).contains("key=******").doesNotContain("AQAAAAAA");
 		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void webFluxLogsTheRequestWithoutTheKey(CapturedOutput output) throws NoSuchMethodException {
+		MethodParameter body = new MethodParameter(OperationHandler.class.getMethod("handle", Map.class), 0);
+		MockServerWebExchange exchange = MockServerWebExchange.from(MockServerHttpRequest.post(PATH)
+			.contentType(MediaType.APPLICATION_JSON)
+			.body("{\"key\": \"" + NEW + "\"}"));
+		setLevelOfRequestBodies(LogLevel.DEBUG);
+		new ReactiveWebApplicationContextRunner()
+			.withPropertyValues("management.endpoints.web.exposure.include=membershipkeys",
+					"management.endpoint.membershipkeys.access=UNRESTRICTED")
+			.withUserConfiguration(MembershipKeysManagementContextConfiguration.class)
+			.withBean(ServerCodecConfigurer.class, ServerCodecConfigurer::create)
+			.run((context) -> assertThat(
+					new RequestBodyMethodArgumentResolver(context.getBean(ServerCodecConfigurer.class).getReaders(),
+							ReactiveAdapterRegistry.getSharedInstance())
+						.resolveArgument(body, new BindingContext(), exchange)
+						.block())
+				.isEqualTo(Map.of("key", NEW)));
+		assertThat(output).contains("key=******").doesNotContain("AQAAAAAA");
 	}
 
 	@Test
@@ -140,6 +196,15 @@ class MembershipKeysEndpointAutoConfigurationTests {
 			.getResponseBody();
 		assertThat(response).isNotNull();
 		return response;
+	}
+
+	/**
+	 * Has the signature of the handler through which Actuator calls a write operation.
+	 */
+	interface OperationHandler {
+
+		void handle(@RequestBody Map<String, String> body);
+
 	}
 
 }

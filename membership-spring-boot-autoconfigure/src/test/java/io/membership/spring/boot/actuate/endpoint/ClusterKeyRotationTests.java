@@ -179,6 +179,7 @@ class ClusterKeyRotationTests {
 		Membership behind = startParticipant(OLD_KEY, NEW_KEY);
 		awaitCluster();
 		assertRejected(() -> endpoint(first).removeOnCluster(OLD, null), "still encrypt", uri(behind));
+		assertRejected(() -> endpoint(first).removeOnCluster(OLD, false), "still encrypt", uri(behind));
 		assertRejected(() -> endpoint(behind).removeOnCluster(OLD, true), "This node encrypts with the key");
 		assertThat(first.encryption().keys()).hasSize(2);
 		assertResult(behind, endpoint(first).removeOnCluster(OLD, true), "refused", "primary key");
@@ -222,7 +223,9 @@ class ClusterKeyRotationTests {
 			assertThat(endpoint(first).installOnCluster(NEW_TEXT).complete()).isFalse();
 			assertRejected(() -> endpoint(first).useOnCluster(NEW, "use", null), "listed as left", member.toString());
 		}
-		assertThat(endpoint(first).useOnCluster(NEW, "use", null).complete()).isTrue();
+		ClusterStepDescriptor step = endpoint(first).useOnCluster(NEW, "use", null);
+		assertThat(step.complete()).isTrue();
+		assertThat(step.absent()).isEqualTo(Map.of(member.toString(), "left"));
 	}
 
 	@Test

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.actuate.endpoint;
 
+import java.lang.reflect.Method;
 import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.membership.Evidence;
 import io.membership.Member;
@@ -28,6 +30,7 @@ import org.mockito.quality.Strictness;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -108,6 +111,8 @@ class MembershipEndpointTests {
 	void unlessAlwaysShownTheEndpointItselfHidesValues() {
 		for (Show show : List.of(Show.NEVER, Show.WHEN_AUTHORIZED)) {
 			assertThat(endpoint(show).member("other:3302").payload()).containsEntry("zone", "******");
+			assertThat(endpoint(show).membership().members())
+				.allSatisfy((member) -> assertThat(member.payload()).containsEntry("zone", "******"));
 		}
 	}
 
@@ -124,6 +129,21 @@ class MembershipEndpointTests {
 		assertThat(extension.membership(user).getBody().self().payload()).containsEntry("zone", "a");
 		assertThat(extension.member(SecurityContext.NONE, "other:3302").getBody().payload()).containsEntry("zone",
 				"******");
+	}
+
+	@Test
+	void readOnlyAccessAllowsNoOperationThatChangesAnything() {
+		assertThat(readOperations(MembershipEndpoint.class, MembershipEndpointWebExtension.class))
+			.containsOnly("membership", "member");
+		assertThat(readOperations(MembershipKeysEndpoint.class, MembershipKeysEndpointWebExtension.class))
+			.containsOnly("keys");
+	}
+
+	private static Stream<String> readOperations(Class<?>... types) {
+		return Stream.of(types)
+			.flatMap((type) -> Stream.of(type.getMethods()))
+			.filter((method) -> method.isAnnotationPresent(ReadOperation.class))
+			.map(Method::getName);
 	}
 
 	@Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 
@@ -129,6 +130,20 @@ class MembershipKeysEndpointTests {
 			.satisfies((ex) -> assertThat(ex.getReason()).contains("other:3301", "Switch them to another key first",
 					"force"));
 		assertThat(this.endpoint.remove(OLD_FINGERPRINT, true).keys()).containsExactly(NEW_FINGERPRINT);
+	}
+
+	@ParameterizedTest
+	@NullSource
+	@ValueSource(strings = "local")
+	void localRequestOverHttpIsForcedOnlyIfForceIsTrue(String scope) {
+		MembershipKeysEndpointWebExtension web = new MembershipKeysEndpointWebExtension(this.endpoint);
+		givenOtherMember(MemberStatus.ALIVE, OLD_FINGERPRINT);
+		assertThat(web.install(NEW, scope).getStatus()).isEqualTo(200);
+		assertThat(web.use(NEW_FINGERPRINT, "use", false, scope).getStatus()).isEqualTo(400);
+		assertThat(web.use(NEW_FINGERPRINT, "use", true, scope).getStatus()).isEqualTo(200);
+		assertThat(web.remove(OLD_FINGERPRINT, false, scope).getStatus()).isEqualTo(400);
+		assertThat(web.remove(OLD_FINGERPRINT, true, scope).getStatus()).isEqualTo(200);
+		assertThat(this.endpoint.keys().keys()).containsExactly(NEW_FINGERPRINT);
 	}
 
 	@Test

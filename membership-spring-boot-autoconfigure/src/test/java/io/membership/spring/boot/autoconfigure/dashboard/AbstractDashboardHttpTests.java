@@ -194,6 +194,8 @@ abstract class AbstractDashboardHttpTests {
 		try (SseTestClient stream = SseTestClient.open(this.url, null)) {
 			assertThat(stream.response().headers().firstValue("Content-Type").orElseThrow())
 				.startsWith("text/event-stream");
+			assertThat(stream.response().headers().firstValue("X-Accel-Buffering")).as("nginx must not buffer events")
+				.hasValue("no");
 			await().until(() -> !stream.events().isEmpty());
 			assertThat(stream.events().get(0).name()).isEqualTo("state");
 			this.cluster.suspect(uri);

@@ -1,12 +1,23 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.membership.Member;
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.MembershipState;
 import io.membership.spring.boot.actuate.endpoint.MembershipTargetsEndpoint;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.TestApplication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.boot.WebApplicationType;
@@ -16,6 +27,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link MembershipTargetsEndpointAutoConfiguration} and
@@ -56,6 +69,21 @@ class MembershipTargetsEndpointAutoConfigurationTests {
 			application.getBean(Membership.class).leave();
 			client.get().uri("/shop/actuator/membershiptargets").exchange().expectStatus().isEqualTo(503);
 		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "PT1M, 1, 503", "PT1M, 2, 200", ", 1, 200" })
+	void onlyANodeThatHasReachedNoSeedIsUnavailable(Duration unansweredFor, int memberCount, int status) {
+		Map<MemberUri, Member> members = new HashMap<>();
+		for (int port = 1; port <= memberCount; port++) {
+			MemberUri uri = MemberUri.of("app", port);
+			members.put(uri, new Member(uri, MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null));
+		}
+		Membership membership = mock();
+		given(membership.members()).willReturn(members);
+		given(membership.state())
+			.willReturn(new MembershipState(true, null, Duration.ZERO, null, 0, 0, 0, false, 0, unansweredFor));
+		assertThat(new MembershipTargetsEndpoint(membership, List::of).targets().getStatus()).isEqualTo(status);
 	}
 
 	@Test

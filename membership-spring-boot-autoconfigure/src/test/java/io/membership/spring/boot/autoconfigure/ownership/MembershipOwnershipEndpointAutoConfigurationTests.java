@@ -1,9 +1,11 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
+import java.util.Optional;
 
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.Ownership;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint.OwnerDescriptor;
 import io.membership.spring.boot.actuate.endpoint.MembershipOwnershipEndpoint.WorkDescriptor;
@@ -16,6 +18,8 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link MembershipOwnershipEndpointAutoConfiguration}.
@@ -50,6 +54,23 @@ class MembershipOwnershipEndpointAutoConfigurationTests {
 				assertThat(endpoint.works().works()).containsExactly(new WorkDescriptor("billing", null, List.of()),
 						new WorkDescriptor("polling", myself.toString(), List.of(myself.toString())));
 			});
+	}
+
+	@Test
+	void reportsTheOwnerOfAKeyAndTheOrderOfTakeover() {
+		MemberUri first = MemberUri.of("b", 1);
+		MemberUri second = MemberUri.of("a", 1);
+		Ownership ownership = mock();
+		given(ownership.owners(Ownership.WHOLE, Integer.MAX_VALUE)).willReturn(List.of(first, second));
+		Membership membership = mock();
+		given(membership.workNames()).willReturn(List.of("polling"));
+		given(membership.ownership("polling")).willReturn(ownership);
+		given(membership.owner("polling", Ownership.WHOLE)).willReturn(Optional.of(first));
+		given(membership.owner("polling", "7")).willReturn(Optional.of(second));
+		MembershipOwnershipEndpoint endpoint = new MembershipOwnershipEndpoint(membership);
+		assertThat(endpoint.owner("polling", "7").owner()).isEqualTo("a:1");
+		assertThat(endpoint.works().works())
+			.containsExactly(new WorkDescriptor("polling", "b:1", List.of("b:1", "a:1")));
 	}
 
 }

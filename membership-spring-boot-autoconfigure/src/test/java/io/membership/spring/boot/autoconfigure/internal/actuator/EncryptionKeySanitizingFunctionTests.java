@@ -12,6 +12,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link EncryptionKeySanitizingFunction}.
@@ -41,6 +42,23 @@ class EncryptionKeySanitizingFunctionTests {
 		assertThat(isShown(properties, "old-secret")).isFalse();
 		assertThat(isShown(properties, "new-secret")).isFalse();
 		assertThat(isShown(properties, "no secret")).isTrue();
+	}
+
+	@Test
+	void encryptionPropertyIsHiddenEvenIfItsValueIsNotAKeyInUse() {
+		EncryptionKeySanitizingFunction function = new EncryptionKeySanitizingFunction(this.environment);
+		assertThat(function.apply(new SanitizableData(null, "MEMBERSHIP_ENCRYPTION_KEY", "overridden")).getValue())
+			.isEqualTo(SanitizableData.SANITIZED_VALUE);
+	}
+
+	@Test
+	void keyThatIsConfiguredAfterTheStartIsHidden() {
+		EncryptionKeySanitizingFunction function = new EncryptionKeySanitizingFunction(this.environment);
+		this.environment.getPropertySources()
+			.addFirst(new MapPropertySource("refreshed", Map.of("membership.encryption.key", "new-secret")));
+		await().untilAsserted(
+				() -> assertThat(function.apply(new SanitizableData(null, "CLUSTER_KEY", "new-secret")).getValue())
+					.isEqualTo(SanitizableData.SANITIZED_VALUE));
 	}
 
 	@Test
