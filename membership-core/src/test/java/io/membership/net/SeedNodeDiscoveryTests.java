@@ -172,17 +172,18 @@ class SeedNodeDiscoveryTests {
 
 	@Test
 	void sourceWithoutAFreeThreadIsQueriedInALaterRound() throws Exception {
-		Seed[] many = IntStream.rangeClosed(0, SeedNodeDiscovery.MAX_THREADS)
+		int threads = 32;
+		Seed[] many = IntStream.rangeClosed(0, threads)
 			.mapToObj((i) -> new AddressSeed("slow" + i))
 			.toArray(Seed[]::new);
-		IntStream.rangeClosed(0, SeedNodeDiscovery.MAX_THREADS).forEach((i) -> this.names.hang("slow" + i));
+		IntStream.rangeClosed(0, threads).forEach((i) -> this.names.hang("slow" + i));
 		SeedNodeDiscovery finder = finder(many);
 		find(finder, 0);
-		for (int i = 0; i < SeedNodeDiscovery.MAX_THREADS; i++) {
+		for (int i = 0; i < threads; i++) {
 			this.names.release("slow" + i);
 			runNext();
 		}
-		String late = "slow" + SeedNodeDiscovery.MAX_THREADS;
+		String late = "slow" + threads;
 		assertThat(this.names.queried).doesNotContain(late);
 		this.names.release(late);
 		// A thread becomes free shortly after it has delivered its result

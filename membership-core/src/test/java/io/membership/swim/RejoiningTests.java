@@ -117,7 +117,7 @@ class RejoiningTests {
 		List<FakePeer> peers = IntStream.rangeClosed(101, 300).mapToObj(this.cluster::peer).toList();
 		rejoining.protocol().rejoin(peers.stream().map(FakePeer::uri).toList());
 		this.cluster.advance(Duration.ofMinutes(10));
-		assertThat(peers.stream().filter((peer) -> joinPings(peer) > 0)).hasSize(ClusterJoiner.MAX_CONTACTS);
+		assertThat(peers.stream().filter((peer) -> joinPings(peer) > 0)).hasSize(64);
 	}
 
 	@Test

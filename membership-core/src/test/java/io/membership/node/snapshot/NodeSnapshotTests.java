@@ -60,7 +60,7 @@ class NodeSnapshotTests {
 	@Test
 	void largeClusterIsTruncatedToTheLimit() {
 		put(1500, MemberStatus.ALIVE);
-		assertThat(NodeSnapshot.of(this.view, Set.of()).members()).hasSize(NodeSnapshot.MAX_MEMBERS);
+		assertThat(NodeSnapshot.of(this.view, Set.of()).members()).hasSize(1000);
 	}
 
 	@Test
@@ -94,7 +94,7 @@ class NodeSnapshotTests {
 		put(900, MemberStatus.DEAD);
 		Set<MemberUri> earlier = Set
 			.copyOf(IntStream.rangeClosed(2001, 2500).mapToObj(NodeSnapshotTests::uri).toList());
-		assertThat(NodeSnapshot.of(this.view, earlier).members()).hasSize(NodeSnapshot.MAX_MEMBERS);
+		assertThat(NodeSnapshot.of(this.view, earlier).members()).hasSize(1000);
 	}
 
 	private void put(int count, MemberStatus status) {

@@ -7,6 +7,8 @@ import java.util.regex.Pattern;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.test.VirtualHost;
+import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -39,6 +41,16 @@ class ReplayCommandTests {
 			.forEach((option) -> system.setProperty(option.group(1), option.group(2)));
 		assertThat(system).containsKeys("membership.test.seed", "membership.test.start");
 		assertThat(SimulationSettings.from(system)).isEqualTo(settings);
+	}
+
+	@Test
+	void seedAndStartDetermineTheNetwork() {
+		Instant start = Instant.parse("2026-05-04T09:30:00Z");
+		VirtualHost actual = new SimulationSettings(7, start).createNetwork().host("app");
+		VirtualHost expected = new VirtualNetwork(7, start).host("app");
+
+		assertThat(actual.createRandom().nextLong()).isEqualTo(expected.createRandom().nextLong());
+		assertThat(actual.wallMicros()).isEqualTo(expected.wallMicros());
 	}
 
 	@Test

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
+import org.springframework.boot.sql.init.DatabaseInitializationSettings;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.context.annotation.Bean;
@@ -56,6 +58,7 @@ class TestInstanceDatabaseTests {
 	void addingAndClosingKeepsTheData() {
 		TestInstance b = this.mesh.addInstance("b:3301");
 		assertThat(items(b.bean(DataSource.class))).containsExactly("tea");
+		assertThat(new JdbcTemplate(this.orders).queryForList("SELECT * FROM script_run")).hasSize(1);
 		b.bean(HikariDataSource.class).close();
 		b.leave();
 		assertThat(items(this.orders)).containsExactly("tea");
@@ -175,6 +178,20 @@ class TestInstanceDatabaseTests {
 					(connection) -> connection.createStatement().execute("CREATE TABLE item AS SELECT 'tea' AS name"));
 			initializer.setDatabaseCleaner((connection) -> connection.createStatement().execute("DROP TABLE item"));
 			return initializer;
+		}
+
+		@Bean
+		DataSourceScriptDatabaseInitializer scripts(DataSource orders) {
+			return new DataSourceScriptDatabaseInitializer(orders, new DatabaseInitializationSettings()) {
+
+				@Override
+				public boolean initializeDatabase() {
+					new JdbcTemplate(orders)
+						.execute("CREATE TABLE IF NOT EXISTS script_run (id INT); INSERT INTO script_run VALUES (1)");
+					return true;
+				}
+
+			};
 		}
 
 		@Bean

@@ -3,6 +3,8 @@ package io.membership.spring.boot.test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
 import io.membership.spring.boot.messages.ClusterMessages;
@@ -91,6 +93,19 @@ class TestInstanceTests {
 		this.mesh.heal();
 		b.leave();
 		assertClosed(b);
+	}
+
+	/** The simulation itself waits only two seconds for a listener. */
+	@Test
+	void meshWaitsForASlowListenerOfAnInstance() {
+		CompletableFuture<Boolean> finished = new CompletableFuture<>();
+		this.mesh.addInstance("b:3301").membership().subscribe((event) -> {
+			if (event.member().uri().host().equals("c")) {
+				finished.completeOnTimeout(true, 2500, TimeUnit.MILLISECONDS).join();
+			}
+		});
+		this.mesh.addPeer("c:3301");
+		assertThat(finished).isCompleted();
 	}
 
 	@Test

@@ -200,7 +200,12 @@ class TestMeshTests {
 	@Test
 	void supportsManyPeers() {
 		for (int i = 1; i <= 20; i++) {
-			this.mesh.addPeer("host" + i + ":3301");
+			Membership added = this.mesh.addPeer("host" + i + ":3301").membership();
+			assertThat(added.members()).hasSize(i + 1);
+			for (int j = 1; j < i; j++) {
+				assertThat(this.mesh.peer("host" + j + ":3301").membership().members())
+					.containsKey(added.myself().uri());
+			}
 		}
 		assertThat(this.neighbours.alive()).isEqualTo(20);
 		this.mesh.run(Duration.ofMinutes(1));

@@ -1,6 +1,8 @@
 package io.membership.spring.boot.test;
 
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 import io.membership.Member;
@@ -9,11 +11,14 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
+import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.spring.boot.exclusive.Lease;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -21,11 +26,17 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests the property overrides. The file {@code application.properties} holds the
@@ -85,8 +96,22 @@ class TestPropertiesTests {
 	@Nested
 	@SpringBootTest(classes = NeighboursApplication.class, properties = "membership.port=3307")
 	@TestPropertySource(properties = "membership.advertise.host=app7.example.com")
-	@AutoConfigureTestMembership
+	@AutoConfigureTestMembership(exclusiveLocks = false)
+	@Import(Payouts.class)
 	class WithTestProperties {
+
+		@Test
+		void exclusiveCodeRunsWithoutADatabaseUnlessTheApplicationOwnsNothing(@Autowired TestMesh mesh,
+				@Autowired Payouts payouts) {
+			assertThat(payouts.pay()).isEqualTo("payouts");
+			mesh.ownNothing();
+			assertThat(payouts.pay()).isNull();
+			mesh.ownAll();
+			assertThat(payouts.pay()).isEqualTo("payouts");
+			mesh.ownNothing();
+			mesh.reset();
+			assertThat(payouts.pay()).as("in the next test method").isEqualTo("payouts");
+		}
 
 		@Test
 		void testPropertiesTakePrecedence(@Autowired TestMesh mesh) {
@@ -141,6 +166,43 @@ class TestPropertiesTests {
 			.get();
 		assertThat(encryption.getKey()).startsWith(key);
 		assertThat(encryption.getKeys()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "seeds", "allowed-members", "accept-cluster-names" })
+	void ignoresOnlyAListWithAnUnresolvedPlaceholder(String list) {
+		String name = "membership." + list;
+		MockEnvironment environment = new MockEnvironment().withProperty(name, "one");
+		new UnresolvedPropertyReplacer(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
+		assertThat(environment.getProperty(name)).isEqualTo("one");
+		environment.setProperty(name, "one,${NO_SUCH_VALUE}");
+		new UnresolvedPropertyReplacer(environment).postProcessBeanFactory(new DefaultListableBeanFactory());
+		assertThat(environment.getProperty(name)).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "address, ''", "port, 3301", "advertise.host, ''", "advertise.interface, ''", "advertise.network, ''",
+			"advertise.port, ''", "allowed-networks, ''", "broadcast.enabled, false", "jdbc.enabled, false",
+			"snapshot-file, ''" })
+	void overridesProductionSettingEvenInASystemProperty(String setting, String expected) {
+		String name = "membership." + setting;
+		GenericApplicationContext context = new GenericApplicationContext();
+		String system = StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
+		context.getEnvironment()
+			.getPropertySources()
+			.replace(system, new MapPropertySource(system, Map.of(name, "production")));
+		new TestPropertiesContextCustomizerFactory().createContextCustomizer(InMemory.class, List.of())
+			.customizeContext(context, mock(MergedContextConfiguration.class));
+		assertThat(context.getEnvironment().getProperty(name)).isEqualTo(expected);
+	}
+
+	static class Payouts {
+
+		@Exclusive("payouts")
+		public String pay() {
+			return Lease.current().work();
+		}
+
 	}
 
 	/**

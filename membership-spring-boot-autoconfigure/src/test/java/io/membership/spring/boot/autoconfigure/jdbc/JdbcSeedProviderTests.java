@@ -86,7 +86,7 @@ class JdbcSeedProviderTests {
 	void entriesExpireUnlessTheyAreRenewed() {
 		provider("one:3301").seeds();
 		provider("other:3301").seeds();
-		this.now = this.now.plus(JdbcSeedProvider.EXPIRY).minusMillis(1);
+		this.now = this.now.plus(Duration.ofMinutes(2)).minusMillis(1);
 		assertThat(provider("one:3301").seeds()).containsExactlyInAnyOrder(ONE, OTHER);
 		this.now = this.now.plusMillis(1);
 		assertThat(provider("one:3301").seeds()).containsExactly(ONE);
@@ -95,9 +95,13 @@ class JdbcSeedProviderTests {
 	@Test
 	void newNodeDeletesOldRows() {
 		provider("one:3301").seeds();
-		this.now = this.now.plus(JdbcSeedProvider.RETENTION).plusMillis(1);
+		this.now = this.now.plus(Duration.ofDays(1));
 		provider("other:3301").seeds();
-		assertThat(countRows("MEMBERSHIP_SEED")).isOne();
+		assertThat(countRows("MEMBERSHIP_SEED")).isEqualTo(2);
+		this.now = this.now.plusMillis(1);
+		provider("third:3301").seeds();
+		assertThat(client().sql("SELECT URI FROM MEMBERSHIP_SEED").query(String.class).list())
+			.containsExactlyInAnyOrder("other:3301", "third:3301");
 	}
 
 	/** The second node's clock is ahead, so all other rows look expired to it. */
@@ -133,6 +137,16 @@ class JdbcSeedProviderTests {
 		assertThat(countRows("MEMBERSHIP_SEED")).isOne();
 		provider.destroy();
 		assertThat(countRows("MEMBERSHIP_SEED")).isZero();
+	}
+
+	@Test
+	void nodeDeletesNoRowOfAnotherCluster() {
+		provider("one:3301", "blue", "blue").seeds();
+		JdbcSeedProvider provider = provider("one:3301");
+		provider.seeds();
+		this.self = MemberUri.parse("other:3301");
+		provider.seeds();
+		assertThat(provider("other:3301", "blue", "blue").seeds()).containsExactlyInAnyOrder(ONE, OTHER);
 	}
 
 	@Test

@@ -5,6 +5,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 
 import io.membership.MemberStatus;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
@@ -14,17 +15,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.MockedConstruction;
 
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jdbc.DatabaseDriver;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mockConstruction;
 
 /**
  * Tests for {@link MembershipJdbcAutoConfiguration}.
@@ -67,6 +73,38 @@ class MembershipJdbcAutoConfigurationTests {
 			assertThat(health.getStatus()).isEqualTo(Status.UNKNOWN);
 			assertThat(health.getDetails()).containsEntry("reason", "another process uses this node's URI");
 		});
+	}
+
+	@Test
+	void rowMonitorStartsEvenWithLazyInitialization() {
+		try (MockedConstruction<SeedRowMonitor> monitors = mockConstruction(SeedRowMonitor.class)) {
+			this.contextRunner.withInitializer(
+					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+				.run((context) -> assertThat(monitors.constructed()).singleElement()
+					.satisfies((monitor) -> then(monitor).should().start()));
+		}
+	}
+
+	@Test
+	void readsTheRowsOfAcceptedClusterNames() {
+		this.contextRunner.withPropertyValues("membership.cluster-name=blue", "membership.accept-cluster-names=green")
+			.run((context) -> {
+				JdbcSeedProvider provider = context.getBean(JdbcSeedProvider.class);
+				provider.seeds();
+				try (LoopbackCluster cluster = new LoopbackCluster()) {
+					MemberUri accepted = cluster.start().myself().uri();
+					MemberUri foreign = cluster.start().myself().uri();
+					SeedTable table = new SeedTable(this.dataSource, SeedTable.DEFAULT_NAME);
+					table.renew("green", accepted.toString(), Long.MAX_VALUE);
+					table.renew("red", foreign.toString(), Long.MAX_VALUE);
+					assertThat(provider.seeds()).contains(accepted).doesNotContain(foreign);
+				}
+			});
+	}
+
+	@Test
+	void byDefaultOnlyAnEmbeddedDatabaseGetsTheTable() {
+		assertThat(new MembershipJdbcProperties().getInitializeSchema()).isEqualTo(DatabaseInitializationMode.EMBEDDED);
 	}
 
 	@Test

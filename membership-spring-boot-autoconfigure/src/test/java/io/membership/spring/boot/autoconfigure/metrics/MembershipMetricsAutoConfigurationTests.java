@@ -74,6 +74,17 @@ class MembershipMetricsAutoConfigurationTests {
 		}
 	}
 
+	@Test
+	void countsFailedSeedLookups() {
+		SimpleMeterRegistry registry = new SimpleMeterRegistry();
+		try (Membership membership = LoopbackCluster.builder().build()) {
+			MembershipMetrics metrics = new MembershipMetrics(() -> membership);
+			metrics.bindTo(registry);
+			metrics.seedsFailed();
+			assertThat(registry.get("membership.seed.errors").counter().count()).isOne();
+		}
+	}
+
 	/**
 	 * Fails for an undocumented meter, and for a documented meter that does not exist.
 	 */
