@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import io.membership.Evidence;
 import io.membership.Member;
@@ -24,6 +25,7 @@ import io.membership.swim.FakePeer;
 import io.membership.swim.VirtualNode;
 import io.membership.swim.VirtualSwimCluster;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +37,8 @@ class QuorumCheckTests {
 	private static final String JOB = "job";
 
 	private static final MembershipOptions OPTIONS = MembershipOptions.REFERENCE;
+
+	private static final Duration ROUND = OPTIONS.protocolPeriod().dividedBy(QuorumCheck.ROUNDS_PER_PERIOD);
 
 	private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
@@ -81,12 +85,66 @@ class QuorumCheckTests {
 			.hasSize(requiredAcks + 2 * pingsPerRetry);
 	}
 
-	private void runCheck(int requiredAcks) {
+	@Test
+	void participantThatAnswersOnlyThroughAnotherCountsTowardTheQuorum() {
+		FakePeer relay = addParticipant().answering();
+		FakePeer distant = addParticipant();
+		QuorumCheck check = createCheck(2);
+		while (check.advance()) {
+			this.cluster.advance(ROUND_TRIP);
+			relay.received(Message.Ping.class)
+				.stream()
+				.filter((ping) -> distant.uri().equals(ping.data().target()))
+				.forEach((ping) -> relay.ack(this.node.uri(), ping.data()));
+			this.cluster.advance(ROUND.minus(ROUND_TRIP));
+		}
+		assertThat(this.job.isQuorumLost()).isFalse();
+	}
+
+	@Test
+	void retriesEndOnceTheQuorumHasAnswered() {
+		addSilent(20);
+		QuorumCheck check = createCheck(1);
+		while (check.advance()) {
+			this.cluster.advance(ROUND);
+			this.silentParticipants.forEach(FakePeer::answering);
+		}
+		assertThat(this.silentParticipants).filteredOn((peer) -> !peer.received(Message.Ping.class).isEmpty())
+			.as("the targets of the first ping and of one retry")
+			.hasSize(2);
+	}
+
+	@Test
+	void nodeThatRegainsItsQuorumWaitsForAHandover() {
+		addParticipant().answering();
+		register(this.node.uri());
+		QuorumCheck check = createCheck(1);
+		this.cluster.advance(OPTIONS.protocolPeriod());
+		assertThat(ownsAKey()).isTrue();
+		this.job.quorumLost();
+		check.advance();
+		this.cluster.advance(ROUND);
+		check.advance();
+		assertThat(this.job.isQuorumLost()).isFalse();
+		assertThat(ownsAKey()).isFalse();
+		this.cluster.advance(ROUND);
+		assertThat(ownsAKey()).isTrue();
+	}
+
+	private boolean ownsAKey() {
+		return IntStream.range(0, 30).anyMatch((key) -> this.job.isMine("key-" + key));
+	}
+
+	private QuorumCheck createCheck(int requiredAcks) {
 		this.job.setMinimumMembers(requiredAcks + 1);
 		this.job.takePart();
-		QuorumCheck check = new QuorumCheck(this.registry, this.node.environment(), this.node.protocol(),
-				List.of(this.job), new PingHistory());
-		long stepsPerRound = OPTIONS.protocolPeriod().dividedBy(QuorumCheck.ROUNDS_PER_PERIOD).dividedBy(STEP);
+		return new QuorumCheck(this.registry, this.node.environment(), this.node.protocol(), List.of(this.job),
+				new PingHistory());
+	}
+
+	private void runCheck(int requiredAcks) {
+		QuorumCheck check = createCheck(requiredAcks);
+		long stepsPerRound = ROUND.dividedBy(STEP);
 		while (check.advance()) {
 			for (long step = 0; step < stepsPerRound; step++) {
 				this.cluster.advance(STEP);
@@ -125,9 +183,13 @@ class QuorumCheckTests {
 	private FakePeer addParticipant() {
 		this.participants++;
 		FakePeer peer = this.cluster.peer(1 + this.participants);
-		this.registry.onMembershipEvent(
-				new MemberStatusChangedEvent(participant(peer.uri()), null, Evidence.own(Evidence.Cause.SYNC)));
+		register(peer.uri());
 		return peer;
+	}
+
+	private void register(MemberUri uri) {
+		this.registry
+			.onMembershipEvent(new MemberStatusChangedEvent(participant(uri), null, Evidence.own(Evidence.Cause.SYNC)));
 	}
 
 	private static Member participant(MemberUri uri) {

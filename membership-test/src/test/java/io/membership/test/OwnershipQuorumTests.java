@@ -66,6 +66,43 @@ class OwnershipQuorumTests {
 		assertEachKeyHasOneOwner();
 	}
 
+	/** Each isolation begins at another point of the protocol period. */
+	@ParameterizedTest
+	@CsvSource({ "true, true, true", "true, false, true", "false, true, true", "true, true, false" })
+	void isolatedMemberStopsWithinSixPeriods(boolean cannotSend, boolean cannotReceive, boolean hasExtensions) {
+		if (!hasExtensions) {
+			this.options = MembershipOptions.builder().extensions(Set.of()).build();
+		}
+		startWithMinimum(3);
+		int isolated = this.hosts.get(0).number();
+		for (int isolation = 0; isolation < 10; isolation++) {
+			for (VirtualHost other : this.hosts.subList(1, 3)) {
+				if (cannotSend) {
+					this.network.faults().cut(isolated, other.number());
+				}
+				if (cannotReceive) {
+					this.network.faults().cut(other.number(), isolated);
+				}
+			}
+			this.network.run(this.options.protocolPeriod().multipliedBy(6));
+			assertThat(KEYS).as("isolation %d", isolation).noneMatch(job(0)::isMine);
+			this.network.heal();
+			this.network.run(Duration.ofMillis(30_100));
+			assertThat(KEYS).anyMatch(job(0)::isMine);
+		}
+	}
+
+	@Test
+	void isolatedMemberWithPoorLocalHealthStopsWithinSixPeriods() {
+		startWithMinimum(5);
+		pauseRepeatedly(this.hosts.subList(0, 1));
+		assertThat(this.network.runUntil(() -> KEYS.stream().anyMatch(job(0)::isMine), Duration.ofSeconds(15)))
+			.isTrue();
+		this.network.isolate(this.hosts.subList(0, 1));
+		this.network.run(this.options.protocolPeriod().multipliedBy(6));
+		assertThat(KEYS).noneMatch(job(0)::isMine);
+	}
+
 	@ParameterizedTest
 	@CsvSource({ "3, 1", "20, 1", "9, 4" })
 	@Tag("slow")
@@ -117,8 +154,13 @@ class OwnershipQuorumTests {
 		during(Duration.ofSeconds(10), () -> assertThat(KEYS).anyMatch(job(0)::isMine));
 	}
 
+	@Test
+	void onlySeedOfTwoMembersTakesNoMoreThanItsShareAfterALongAbsence() {
+		returningOnlySeedTakesNoMoreThanItsShare(2, 70, true);
+	}
+
 	@ParameterizedTest
-	@CsvSource({ "2, 5, true", "2, 70, true", "8, 70, true", "8, 70, false" })
+	@CsvSource({ "2, 5, true", "8, 70, true", "8, 70, false" })
 	@Tag("slow")
 	void returningOnlySeedTakesNoMoreThanItsShare(int size, int secondsAway, boolean graceful) {
 		start(size);
@@ -131,7 +173,6 @@ class OwnershipQuorumTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	@Tag("slow")
 	void stoppedNodeReportsNoOwners(boolean graceful) {
 		start(3);
 		stop(2, graceful);

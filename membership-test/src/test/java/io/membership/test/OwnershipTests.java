@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import io.membership.Member;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -181,6 +184,26 @@ class OwnershipTests {
 	}
 
 	@Test
+	void suspectRemainsTheOwnerButDoesNotCountTowardTheQuorum() {
+		startThree();
+		String key = owned(2).iterator().next();
+		MemberUri suspect = this.nodes.get(2).myself().uri();
+		BooleanSupplier isSuspect = () -> this.nodes.get(0)
+			.member(suspect)
+			.orElseThrow()
+			.status() == MemberStatus.SUSPECT;
+		this.hosts.get(2).freeze();
+		assertThat(this.network.runUntil(isSuspect, Duration.ofMinutes(1))).isTrue();
+		this.network.run(HANDOVER);
+		assertThat(isSuspect.getAsBoolean()).isTrue();
+		job(0).setMinimumMembers(2);
+		assertThat(job(0).owner(key)).contains(suspect);
+		assertThat(owned(0)).isNotEmpty();
+		job(0).setMinimumMembers(3);
+		assertThat(owned(0)).isEmpty();
+	}
+
+	@Test
 	void memberBelowTheMinimumOwnsNothing() {
 		startThree();
 		this.nodes.forEach((node) -> node.ownership("work").setMinimumMembers(2));
@@ -202,6 +225,27 @@ class OwnershipTests {
 		assertThat(owned(0)).as("right after the pause").isEmpty();
 		this.network.run(HANDOVER);
 		assertThat(owned(0)).isNotEmpty();
+	}
+
+	/** The node is alone, so that no refuted suspicion can cause the wait. */
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void unsuspectedOwnerWaitsForAHandoverAfterALongPause(boolean isMachineSuspended) {
+		start("a");
+		this.network.run(Duration.ofSeconds(5));
+		assertThat(job(0).isMine()).isTrue();
+		if (isMachineSuspended) {
+			this.hosts.get(0).suspend();
+		}
+		else {
+			this.hosts.get(0).freeze();
+		}
+		this.network.run(Duration.ofSeconds(20));
+		this.hosts.get(0).thaw();
+		assertThat(this.network.runUntil(() -> !job(0).isMine(), HANDOVER)).isTrue();
+		assertThat(this.network.runUntil(job(0)::isMine, HANDOVER.minusMillis(100))).isFalse();
+		this.network.run(Duration.ofMillis(200));
+		assertThat(job(0).isMine()).isTrue();
 	}
 
 	@Test
@@ -289,6 +333,20 @@ class OwnershipTests {
 		assertThat(this.network.runUntil(job(successor)::isMine, Duration.ofSeconds(10))).isTrue();
 		run(Duration.ofMillis(10));
 		assertThat(notified).startsWith(false).endsWith(true);
+	}
+
+	@Test
+	void listenersAreNotifiedAsSoonAsTheQuorumIsLost() {
+		startThree();
+		int owner = owner();
+		job(owner).setMinimumMembers(2);
+		List<Boolean> notified = listen(owner);
+		run(HANDOVER);
+		assertThat(notified).containsExactly(true);
+		this.network.isolate(List.of(this.hosts.get(owner)));
+		assertThat(this.network.runUntil(() -> !job(owner).isMine(), Duration.ofSeconds(10))).isTrue();
+		run(Duration.ofMillis(10));
+		assertThat(notified).endsWith(false);
 	}
 
 	@Test

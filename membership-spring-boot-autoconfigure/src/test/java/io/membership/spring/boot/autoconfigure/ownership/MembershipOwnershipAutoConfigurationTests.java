@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import io.membership.spring.boot.ownership.OwnerOnly;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
@@ -22,9 +24,13 @@ import reactor.core.publisher.SignalType;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -138,9 +144,20 @@ class MembershipOwnershipAutoConfigurationTests {
 	}
 
 	@Test
-	void runsAllJobsWithoutNode() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void runsAllJobsWithoutNode(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.run((context) -> assertThat(context.getBean(Jobs.class).remind()).isNotNull());
+		assertThat(output).containsOnlyOnce("Cluster membership is not running");
+	}
+
+	@Test
+	void startupTimeoutIsInSecondsAndDefaultsToFifteen() {
+		assertThat(new MembershipOwnershipProperties().getStartupTimeout()).hasSeconds(15);
+		Binder binder = new Binder(
+				new MapConfigurationPropertySource(Map.of("membership.ownership.startup-timeout", "30")));
+		assertThat(binder.bindOrCreate("membership.ownership", MembershipOwnershipProperties.class).getStartupTimeout())
+			.hasSeconds(30);
 	}
 
 	@Test
@@ -155,6 +172,10 @@ class MembershipOwnershipAutoConfigurationTests {
 			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("is final"));
 		this.contextRunner.withBean(CountingJob.class)
 			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("primitive"));
+		this.emptyRunner.withBean(PrivateJob.class)
+			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("is private"));
+		this.emptyRunner.withBean(StaticJob.class)
+			.run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("is static"));
 	}
 
 	@ParameterizedTest
@@ -261,6 +282,23 @@ class MembershipOwnershipAutoConfigurationTests {
 
 		@OwnerOnly("jobs")
 		final void run() {
+		}
+
+	}
+
+	static class PrivateJob {
+
+		@OwnerOnly("jobs")
+		@SuppressWarnings("UnusedMethod") // The startup fails before any call
+		private void run() {
+		}
+
+	}
+
+	static class StaticJob {
+
+		@OwnerOnly("jobs")
+		static void run() {
 		}
 
 	}

@@ -37,6 +37,16 @@ class MembershipOwnershipEndpointAutoConfigurationTests {
 	}
 
 	@Test
+	void ownerOfAKeyCanDifferFromTheOwnerOfTheJob() {
+		Membership membership = mock();
+		given(membership.owner("polling", Ownership.WHOLE)).willReturn(Optional.of(MemberUri.of("a", 3301)));
+		given(membership.owner("polling", "7")).willReturn(Optional.of(MemberUri.of("b", 3301)));
+		MembershipOwnershipEndpoint endpoint = new MembershipOwnershipEndpoint(membership);
+		assertThat(endpoint.owner("polling", null).owner()).isEqualTo("a:3301");
+		assertThat(endpoint.owner("polling", "7").owner()).isEqualTo("b:3301");
+	}
+
+	@Test
 	void reportsOwners() {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=membershipownership")
 			.run((context) -> {

@@ -9,6 +9,7 @@ import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,7 +26,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.core.Ordered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -104,6 +108,23 @@ class OwnerOnlyJobRegistryTests {
 	}
 
 	@Test
+	void roleIsRevokedBeforeTheWaitForCallersEvenIfEventsAreAsynchronous() {
+		SimpleApplicationEventMulticaster multicaster = new SimpleApplicationEventMulticaster();
+		multicaster.setTaskExecutor((task) -> {
+			// An asynchronous listener may run arbitrarily late
+		});
+		List<Boolean> grants = new CopyOnWriteArrayList<>();
+		this.contextRunner.withPropertyValues("membership.enabled=false", "membership.ownership.roles=queue")
+			.withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class, () -> multicaster)
+			.run((context) -> {
+				RoleOwnershipTracker role = context.getBean(OwnerOnlyJobRegistry.class).role("queue");
+				await().until(role::isGranted);
+				context.addApplicationListener(new DrainListener(() -> grants.add(role.isGranted())));
+			});
+		assertThat(grants).containsExactly(false);
+	}
+
+	@Test
 	void childWithOwnNodeUsesThatNode() {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.withBean(Job.class)
@@ -159,6 +180,26 @@ class OwnerOnlyJobRegistryTests {
 
 	private static List<Boolean> events(ApplicationContext context) {
 		return context.getBean(Log.class).events;
+	}
+
+	/** Runs an action when a closing instance would begin to wait for its callers. */
+	private record DrainListener(Runnable action) implements ApplicationListener<ContextClosedEvent>, Ordered {
+
+		@Override
+		public void onApplicationEvent(ContextClosedEvent event) {
+			this.action.run();
+		}
+
+		@Override
+		public boolean supportsAsyncExecution() {
+			return false;
+		}
+
+		@Override
+		public int getOrder() {
+			return ShutdownOrder.DRAIN;
+		}
+
 	}
 
 	static class Log {

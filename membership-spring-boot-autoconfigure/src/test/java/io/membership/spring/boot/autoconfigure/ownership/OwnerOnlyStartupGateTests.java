@@ -21,6 +21,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -47,7 +48,7 @@ class OwnerOnlyStartupGateTests {
 
 	@Test
 	void startupCallsRunOnceOwnerIsKnown(CapturedOutput output) {
-		this.contextRunner.withUserConfiguration(Scheduling.class).run((context) -> {
+		this.contextRunner.withUserConfiguration(Scheduling.class).withBean(RefreshListener.class).run((context) -> {
 			Jobs jobs = context.getBean(Jobs.class);
 			CompletableFuture<String> subscription = jobs.poll().toFuture();
 			assertThat(jobs.runs()).isEmpty();
@@ -57,7 +58,8 @@ class OwnerOnlyStartupGateTests {
 
 			assertThat(jobs.ask()).isEqualTo("answer");
 			assertThat(subscription.get()).isEqualTo("polled");
-			await().untilAsserted(() -> assertThat(jobs.runs()).containsExactlyInAnyOrder("daily", "listener"));
+			await().untilAsserted(
+					() -> assertThat(jobs.runs()).containsExactlyInAnyOrder("daily", "listener", "interface"));
 			await().until(() -> output.toString()
 				.contains("Acquired ownership of an @OwnerOnly job or leader role: name=first"));
 			work.withdraw();
@@ -85,17 +87,35 @@ class OwnerOnlyStartupGateTests {
 	@Test
 	void listenerRunsInPublishersTransaction() {
 		this.contextRunner.withBean(Booking.class).run((context) -> {
-			Ownership work = context.getBean(Membership.class).ownership("first");
-			Thread caller = Thread.currentThread();
 			List<Thread> threads = new CopyOnWriteArrayList<>();
-			new Thread(() -> {
-				await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
-				work.setMinimumMembers(1);
-			}).start();
+			lowerQuorumOnceThisThreadWaits(context.getBean(Membership.class));
 
 			FailingCommitTransactionManager.run(null, () -> context.publishEvent(new Booked(threads)));
 
-			assertThat(threads).containsExactly(caller);
+			assertThat(threads).containsExactly(Thread.currentThread());
+		});
+	}
+
+	@Test
+	void listenerWithAResultWaitsOnThePublishersThread() {
+		this.contextRunner.withBean(Confirming.class).run((context) -> {
+			List<Thread> threads = new CopyOnWriteArrayList<>();
+			lowerQuorumOnceThisThreadWaits(context.getBean(Membership.class));
+
+			context.publishEvent(new Booked(threads));
+
+			assertThat(threads).containsExactly(Thread.currentThread());
+		});
+	}
+
+	@Test
+	void callOnAThreadOfTheNodeIsSkipped(CapturedOutput output) {
+		this.contextRunner.run((context) -> {
+			Jobs jobs = context.getBean(Jobs.class);
+			List<Boolean> skips = new CopyOnWriteArrayList<>();
+			context.getBean(Membership.class).ownership("first").addListener((work) -> skips.add(jobs.ask() == null));
+			await().until(() -> skips.contains(true));
+			assertThat(output).contains(skipped("ask") + "The call could not wait");
 		});
 	}
 
@@ -108,6 +128,14 @@ class OwnerOnlyStartupGateTests {
 
 		assertThat(output).contains(skipped("ask") + "The call could not wait");
 		await().until(() -> output.toString().contains(skipped("listen") + "The application has stopped"));
+	}
+
+	private static void lowerQuorumOnceThisThreadWaits(Membership node) {
+		Thread caller = Thread.currentThread();
+		new Thread(() -> {
+			await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+			node.ownership("first").setMinimumMembers(1);
+		}).start();
 	}
 
 	private static String skipped(String method) {
@@ -130,6 +158,33 @@ class OwnerOnlyStartupGateTests {
 		@OwnerOnly("first")
 		void on(Booked event) {
 			event.threads().add(Thread.currentThread());
+		}
+
+	}
+
+	static class Confirming {
+
+		@EventListener
+		@OwnerOnly("first")
+		String on(Booked event) {
+			event.threads().add(Thread.currentThread());
+			return "confirmed";
+		}
+
+	}
+
+	static class RefreshListener implements ApplicationListener<ContextRefreshedEvent> {
+
+		private final Jobs jobs;
+
+		RefreshListener(Jobs jobs) {
+			this.jobs = jobs;
+		}
+
+		@Override
+		@OwnerOnly("first")
+		public void onApplicationEvent(ContextRefreshedEvent event) {
+			this.jobs.runs().add("interface");
 		}
 
 	}

@@ -81,6 +81,9 @@ class RoleEventPublisherTests {
 			assertThat(context.getBean(SmartLifecycleRoleController.class).getEndpointsRunningStatus("queue"))
 				.hasSize(4)
 				.doesNotContainValue(true);
+			assertThat(context.getBean(SmartLifecycleRoleController.class).allEndpointsRunning("other"))
+				.as("endpoints of a role that is not listed")
+				.isTrue();
 		});
 	}
 

@@ -1,20 +1,28 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.membership.MemberUri;
+import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.net.Platform;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.InOrder;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
 
 /**
  * Tests for {@link RoleOwnershipTracker}.
@@ -37,6 +45,42 @@ class RoleOwnershipTrackerTests {
 		assertThat(output.getAll().lines())
 			.filteredOn((line) -> line.contains("name=audit candidates=" + candidates + " minimumMembers=" + quorum))
 			.hasSize(warnings);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, 0, true", "1, 1, false", "2, 1, true", "2, 2, false" })
+	void yieldingInstanceReturnsWithItsWeightUnlessTheOthersMeetTheQuorum(int quorum, int others, boolean returns) {
+		MembershipOwnershipProperties properties = new MembershipOwnershipProperties();
+		properties.setMinimumMembers(quorum);
+		properties.setWeight(3);
+		Ownership ownership = mock();
+		given(ownership.isMine()).willReturn(true);
+		given(ownership.owners(eq(Ownership.WHOLE), anyInt()))
+			.willReturn(IntStream.rangeClosed(1, others).mapToObj((port) -> MemberUri.of("other", port)).toList());
+		Membership node = mock();
+		given(node.ownership("audit")).willReturn(ownership);
+		RoleOwnershipTracker role = new RoleOwnershipTracker("audit", properties, Platform.REAL);
+		try {
+			role.registerCandidate(node);
+			role.start();
+			awaitQueuedTasks(role);
+			role.yieldRole();
+			awaitQueuedTasks(role);
+			assertThat(role.shouldHoldRole()).isEqualTo(returns);
+			InOrder calls = inOrder(ownership);
+			calls.verify(ownership).takePart(3);
+			calls.verify(ownership).withdraw();
+			calls.verify(ownership, times(returns ? 1 : 0)).takePart(3);
+		}
+		finally {
+			role.close();
+		}
+	}
+
+	private static void awaitQueuedTasks(RoleOwnershipTracker role) {
+		CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+		role.submit(() -> hasRun.complete(true));
+		assertThat(hasRun).succeedsWithin(Duration.ofMinutes(1));
 	}
 
 }
