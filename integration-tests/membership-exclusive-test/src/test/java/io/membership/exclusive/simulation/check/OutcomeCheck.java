@@ -190,7 +190,7 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 			.anyMatch((line) -> line.text().contains(time) && line.text().contains("interrupted"));
 		// The warning follows the answer to the statement that stores the outcome
 		boolean isUnanswered = this.journal.unansweredOutcomes.stream()
-			.anyMatch((values) -> values.contains(row.jobKey()) && values.contains(row.sequence()));
+			.anyMatch((values) -> values.containsValue(row.jobKey()) && values.containsValue(row.sequence()));
 		this.verdict.require(Promise.ABANDONED_RUN_IS_LOGGED, isLogged || isUnanswered, "No warning reports", row);
 	}
 

@@ -106,7 +106,7 @@ final class SimulatedStatement implements InvocationHandler {
 		if (loss != null && persists() && this.connection.network.nextInt(100) < loss.size) {
 			throw breakConnection();
 		}
-		this.database.journal.unansweredOutcomes.remove(this.values.values());
+		this.database.journal.unansweredOutcomes.remove(this.values);
 	}
 
 	private boolean persists() {
@@ -207,7 +207,7 @@ final class SimulatedStatement implements InvocationHandler {
 			this.connection.onEffect(this.database.journal.runs.get((int) Objects.requireNonNull(this.values.get(1))));
 		}
 		if (count > 0 && (kind == StatementKind.RUN_END || kind == StatementKind.ORPHAN_END)) {
-			this.database.journal.unansweredOutcomes.add(this.values.values());
+			this.database.journal.unansweredOutcomes.add(this.values);
 		}
 		if (count > 0) {
 			this.database.observer.afterWrite(kind, this.connection.instance);

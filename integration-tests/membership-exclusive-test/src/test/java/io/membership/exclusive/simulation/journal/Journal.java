@@ -1,7 +1,6 @@
 package io.membership.exclusive.simulation.journal;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +56,7 @@ public final class Journal {
 	public final List<LogLine> log = new ArrayList<>();
 
 	/** The values of each statement that has stored an outcome, but got no answer. */
-	public final List<Collection<?>> unansweredOutcomes = new ArrayList<>();
+	public final List<Map<?, ?>> unansweredOutcomes = new ArrayList<>();
 
 	/** The last state of each recorded run, also if its row has been reused. */
 	public final Map<List<Object>, RunRow> rows = new HashMap<>();
