@@ -5,6 +5,7 @@ import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -22,15 +23,17 @@ public final class TestProgress implements AfterEachCallback {
 	private static final PrintStream CONSOLE = new PrintStream(new FileOutputStream(FileDescriptor.err), true,
 			StandardCharsets.UTF_8);
 
-	private final String module = System.getProperty("tests.progress", "");
+	private static final String MODULE = System.getProperty("tests.progress", "");
 
-	private long printedAt = System.nanoTime();
+	/** With several test processes, each test class gets a new extension. */
+	private static final AtomicLong PRINTED_AT = new AtomicLong(System.nanoTime());
 
 	@Override
-	public synchronized void afterEach(ExtensionContext context) {
-		if (!this.module.isEmpty() && System.nanoTime() - this.printedAt >= PERIOD.toNanos()) {
-			this.printedAt = System.nanoTime();
-			CONSOLE.println("[INFO] The tests of " + this.module + " have reached "
+	public void afterEach(ExtensionContext context) {
+		long now = System.nanoTime();
+		long printedAt = PRINTED_AT.get();
+		if (!MODULE.isEmpty() && now - printedAt >= PERIOD.toNanos() && PRINTED_AT.compareAndSet(printedAt, now)) {
+			CONSOLE.println("[INFO] The tests of " + MODULE + " have reached "
 					+ context.getRequiredTestClass().getSimpleName());
 		}
 	}
