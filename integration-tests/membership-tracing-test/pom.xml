@@ -21,6 +21,8 @@
 		<maven.javadoc.skip>true</maven.javadoc.skip>
 		<maven.source.skip>true</maven.source.skip>
 		<maven.install.skip>true</maven.install.skip>
+		<!-- All tests of this module are slow -->
+		<skipTests>${skipITs}</skipTests>
 	</properties>
 
 	<dependencies>
