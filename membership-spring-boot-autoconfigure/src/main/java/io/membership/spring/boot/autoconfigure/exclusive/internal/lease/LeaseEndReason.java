@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 /**
  * Every reason for which a {@link HeldLease} ends. With the first four, the holder gives
  * up its lock once no job's code runs under the lease. The others take effect at once. If
- * this session still holds the lock's row, the row is released once the outcome of the
+ * this process still holds the lock's row, the row is released once the outcome of the
  * last run is stored and no commit is in progress.
  */
 public enum LeaseEndReason {
