@@ -81,6 +81,7 @@ record Work(Host host, JdbcTemplate jdbc, TransactionTemplate transactions) {
 		long end = System.nanoTime() + millis * 1_000_000;
 		for (long left = millis; left > 0; left = (end - System.nanoTime()) / 1_000_000) {
 			try {
+				// The simulator rewrites this call, so only virtual time passes
 				Thread.sleep(left);
 			}
 			catch (InterruptedException ex) {

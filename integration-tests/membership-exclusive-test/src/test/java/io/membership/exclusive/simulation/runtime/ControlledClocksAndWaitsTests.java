@@ -160,6 +160,7 @@ class ControlledClocksAndWaitsTests {
 
 	}
 
+	/** The test only reads the bytecode of this class, so its waits never run. */
 	static final class Offender {
 
 		Object offend(Thread thread) throws InterruptedException {
