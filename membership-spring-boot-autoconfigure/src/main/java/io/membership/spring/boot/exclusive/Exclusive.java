@@ -24,6 +24,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * The method may be {@code @Transactional}, or begin transactions itself. It must not be
  * called within a transaction. Each run is recorded as a {@link JobRun}.
  * <p>
+ * Startup fails for a {@code final}, {@code private}, {@code static}, reactive or Kotlin
+ * {@code suspend} method. It also fails for a primitive return type, which cannot be
+ * {@code null}: return {@code void} or the wrapper type instead.
+ * <p>
  * An interrupted run of a scheduled job is repeated only if repeating it is known to be
  * safe: the run committed nothing, it stopped because {@link Lease#isValid()} returned
  * {@code false}, or the job is {@link #resumable()}. A run that throws an exception of
