@@ -49,9 +49,14 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Object result = invocation.proceed();
-		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(
-				new CacheEntry(CacheInspector.nativeCacheOf(cache.target()), cache.target()),
+		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(keyOf(cache.target()),
 				(any) -> createProxy(invocation.getMethod().getReturnType(), cache)) : result;
+	}
+
+	/** A native cache that is a new view in each call identifies nothing. */
+	private static CacheEntry keyOf(Cache target) {
+		Object entries = CacheInspector.nativeCacheOf(target);
+		return new CacheEntry((entries == CacheInspector.nativeCacheOf(target)) ? entries : target, target);
 	}
 
 	/**

@@ -43,6 +43,7 @@ import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.support.NoOpCache;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
@@ -301,6 +302,14 @@ class CacheEvictionEdgeCaseTests {
 	}
 
 	@Test
+	void covariantGetCacheKeepsItsProxyIfTheNativeCacheIsANewViewInEachCall() {
+		runnerWith(new ManagerOfAView()).run((context) -> {
+			ManagerOfAView manager = context.getBean(ManagerOfAView.class);
+			assertThat(manager.getCache("prices")).isSameAs(manager.getCache("prices"));
+		});
+	}
+
+	@Test
 	void proxyClassOfAManagerIsKnownAheadOfTime() {
 		BroadcastingCacheManagerPostProcessor processor = new BroadcastingCacheManagerPostProcessor(
 				new ListedCacheNames(List.of()), new DefaultListableBeanFactory());
@@ -386,6 +395,22 @@ class CacheEvictionEdgeCaseTests {
 		@Override
 		public ConcurrentMapCache getCache(String name) {
 			return this.current;
+		}
+
+	}
+
+	static class ManagerOfAView extends ConcurrentMapCacheManager {
+
+		private final NoOpCache cache = new NoOpCache("prices") {
+			@Override
+			public Object getNativeCache() {
+				return new Object();
+			}
+		};
+
+		@Override
+		public NoOpCache getCache(String name) {
+			return this.cache;
 		}
 
 	}
