@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -17,6 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -67,7 +71,10 @@ class FailedLoginTests {
 
 	private final DelegatingDataSource wrapper = new DelegatingDataSource(this.observed);
 
-	private final LeaseStorage storage = new LeaseStorage(this.wrapper, () -> VirtualTimeDatabase.SETTINGS, () -> 0);
+	private final AtomicLong nanos = new AtomicLong();
+
+	private final LeaseStorage storage = new LeaseStorage(this.wrapper, () -> VirtualTimeDatabase.SETTINGS,
+			this.nanos::get);
 
 	private Connection ofTheApplication;
 
@@ -181,15 +188,32 @@ class FailedLoginTests {
 		assertThat(this.pool.getHikariPoolMXBean().getIdleConnections() + borrowed()).isZero();
 	}
 
-	@Test
-	void servedConnectionThatIsReadOnlyReturnsToThePool() throws SQLException {
-		failToReconnect();
-		serve();
-		this.driver.beforeNext("UPDATE", () -> {
-			throw this.readOnly;
-		});
-		failToReconnect();
+	@ParameterizedTest
+	@ValueSource(strings = { "25006", "57014" })
+	void servedConnectionToAReadOnlyOrBusyServerReturnsToThePool(String state) throws SQLException {
+		failOnAServedConnection(state, 0);
 		assertThat(this.pool.getHikariPoolMXBean().getIdleConnections()).isOne();
+	}
+
+	@ParameterizedTest(name = "{0}")
+	@CsvSource({ "read-only, 25006, 0", "statement timeout, 57014, 3", "network timeout, 08006, 4" })
+	void waitThatDidNotHelpIsRepeatedOnlyInTheNextOutage(String name, String state, int seconds) throws SQLException {
+		failOnAServedConnection(state, seconds);
+		exhaustThePoolAgain();
+		failToReconnect();
+		await().during(Duration.ofMillis(200)).until(this.waiters::isEmpty);
+		logIn();
+		failLogins(this.unreachable);
+		failToReconnect();
+		awaitWaiter();
+	}
+
+	@Test
+	void waitIsRepeatedAfterABrokenConnection() throws SQLException {
+		failOnAServedConnection("08006", 0);
+		exhaustThePoolAgain();
+		failToReconnect();
+		awaitWaiter();
 	}
 
 	@Test
@@ -225,6 +249,23 @@ class FailedLoginTests {
 		serve();
 		this.storage.close();
 		assertThat(borrowed()).isZero();
+	}
+
+	private void failOnAServedConnection(String state, int seconds) throws SQLException {
+		failToReconnect();
+		serve();
+		this.driver.beforeNext("UPDATE", () -> {
+			this.nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+			throw new SQLException("on purpose", state);
+		});
+		failToReconnect();
+	}
+
+	private void exhaustThePoolAgain() throws SQLException {
+		this.driver.setTargetDataSource(this.server);
+		this.ofTheApplication = this.pool.getConnection();
+		this.waiters.clear();
+		failLogins(this.unreachable);
 	}
 
 	private void failLogins(SQLException failure) {
