@@ -94,7 +94,7 @@ public final class MembershipFactory {
 		try {
 			Membership node = builder.build();
 			Objects.requireNonNull(NodeState.engine(node)).setHasNoCaches(true);
-			ReservedEntryWarning.watch(node);
+			ReservedEntryWarning.watch(node, node.myself().payload());
 			return node;
 		}
 		catch (InvalidPayloadException ex) {

@@ -21,22 +21,31 @@ final class ReservedEntryWarning {
 	private ReservedEntryWarning() {
 	}
 
-	/** Watches a node that has only its configured entries so far. */
-	static void watch(Membership node) {
-		Map<String, Object> configured = new HashMap<>(node.myself().payload());
+	/** Watches the entries that the configuration has just added to a node. */
+	static void watch(Membership node, Map<String, Object> added) {
+		Map<String, Object> configured = new HashMap<>(added);
 		configured.keySet().retainAll(RESERVED);
 		if (!configured.isEmpty()) {
-			node.subscribe((event) -> node.myself().payload().forEach((key, value) -> {
-				// Features write lists and maps, whereas a refresh writes text
-				if ((value instanceof List || value instanceof Map) && !value.equals(configured.get(key))
-						&& configured.remove(key) != null) {
-					logger.warn(
-							"A configured metadata entry has been replaced, and a feature uses its name: key={}. "
-									+ "Rename the entry in 'membership.payload' or in the MembershipPayloadCustomizer.",
-							key);
+			node.subscribe((event) -> {
+				if (event.member().uri().equals(node.myself().uri())) {
+					check(configured, event.member().payload());
 				}
-			}));
+			});
 		}
+	}
+
+	private static void check(Map<String, Object> configured, Map<String, Object> payload) {
+		configured.keySet().retainAll(payload.keySet());
+		payload.forEach((key, value) -> {
+			// Features write lists and maps, whereas a refresh writes text
+			if ((value instanceof List || value instanceof Map) && !value.equals(configured.get(key))
+					&& configured.remove(key) != null) {
+				logger.warn(
+						"A configured metadata entry has been replaced, and a feature uses its name: key={}. "
+								+ "Rename the entry in 'membership.payload' or in the MembershipPayloadCustomizer.",
+						key);
+			}
+		});
 	}
 
 }

@@ -32,6 +32,7 @@ import org.springframework.core.env.StandardEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
@@ -188,6 +189,22 @@ class NodePropertyRefresherTests {
 		this.configuration.remove("membership.payload.old");
 		change(Map.of("membership.payload.zone", "b", "membership.payload.new", "2"));
 		assertThat(payload()).containsOnly(Map.entry("zone", "b"), Map.entry("new", "2"));
+	}
+
+	@Test
+	void addedEntryIsReportedIfAFeatureReplacesItBrieflyButARemovedOneIsNot(CapturedOutput output) {
+		start(Map.of("membership.address", "127.0.0.1", "membership.advertise.host", "127.0.0.1", "membership.port",
+				"0"));
+		try (Membership node = this.membership) {
+			node.start();
+			change(Map.of("membership.payload.ownership", "team-a", "membership.payload.stomp", "on"));
+			remove("membership.payload.stomp");
+			node.setPayload("stomp", List.of(1));
+			node.setPayload("ownership", List.of(1));
+			node.setPayload("ownership", null);
+			await().until(() -> output.getAll().contains("key=ownership"));
+			assertThat(output).doesNotContain("key=stomp");
+		}
 	}
 
 	@Test
