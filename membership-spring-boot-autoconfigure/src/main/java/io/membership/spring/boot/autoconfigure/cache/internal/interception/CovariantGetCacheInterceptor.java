@@ -4,8 +4,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheEntry;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheInspector;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.EvictionBroadcastingCache;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -32,8 +30,7 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 
 	private static final Logger logger = LoggerFactory.getLogger(CovariantGetCacheInterceptor.class);
 
-	/** The caches of two tenants may be equal, so the key includes the native cache. */
-	private final Map<CacheEntry, Object> proxies = new ConcurrentReferenceHashMap<>();
+	private final Map<Object, Object> proxies = new ConcurrentReferenceHashMap<>();
 
 	/**
 	 * Matches a {@code getCache} method that returns a subtype of {@link Cache}. The
@@ -49,14 +46,8 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Object result = invocation.proceed();
-		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(keyOf(cache.target()),
+		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(cache.identity(),
 				(any) -> createProxy(invocation.getMethod().getReturnType(), cache)) : result;
-	}
-
-	/** A native cache that is a new view in each call identifies nothing. */
-	private static CacheEntry keyOf(Cache target) {
-		Object entries = CacheInspector.nativeCacheOf(target);
-		return new CacheEntry((entries == CacheInspector.nativeCacheOf(target)) ? entries : target, target);
 	}
 
 	/**

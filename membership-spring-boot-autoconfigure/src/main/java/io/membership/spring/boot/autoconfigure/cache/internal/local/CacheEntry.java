@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * An entry of one cache. The caches of two tenants can have the same name, and equal
  * maps, so the cache is compared by identity.
  */
-public record CacheEntry(Object cache, Object key) {
+record CacheEntry(Object cache, Object key) {
 
 	@Override
 	public boolean equals(@Nullable Object other) {

@@ -310,6 +310,14 @@ class CacheEvictionEdgeCaseTests {
 	}
 
 	@Test
+	void covariantGetCacheKeepsItsProxyForEqualCachesThatNothingElseIdentifies() {
+		runnerWith(new ManagerOfEqualCaches()).run((context) -> {
+			ManagerOfEqualCaches manager = context.getBean(ManagerOfEqualCaches.class);
+			assertThat(manager.getCache("prices")).isSameAs(manager.getCache("prices"));
+		});
+	}
+
+	@Test
 	void proxyClassOfAManagerIsKnownAheadOfTime() {
 		BroadcastingCacheManagerPostProcessor processor = new BroadcastingCacheManagerPostProcessor(
 				new ListedCacheNames(List.of()), new DefaultListableBeanFactory());
@@ -411,6 +419,15 @@ class CacheEvictionEdgeCaseTests {
 		@Override
 		public NoOpCache getCache(String name) {
 			return this.cache;
+		}
+
+	}
+
+	static class ManagerOfEqualCaches extends ConcurrentMapCacheManager {
+
+		@Override
+		public ConcurrentMapCache getCache(String name) {
+			return new CacheThatIsEqualByName(name);
 		}
 
 	}
