@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.storage;
 
+import java.net.ConnectException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -209,6 +210,25 @@ class FailedLoginTests {
 	}
 
 	@Test
+	void laterTimeoutOnAServedConnectionTakesNoFurtherOne() throws SQLException {
+		failToReconnect();
+		serve();
+		reconnect();
+		failNext("SELECT", "08006", 4);
+		assertThatException().isThrownBy(this::assertConnected);
+		exhaustThePoolAgain();
+		failToReconnect();
+		await().during(Duration.ofMillis(200)).until(this.waiters::isEmpty);
+	}
+
+	@Test
+	void networkFailureTakesNoConnectionFromTheApplication() {
+		this.unreachable.initCause(new ConnectException("Connection refused"));
+		failToReconnect();
+		await().during(Duration.ofMillis(200)).until(this.waiters::isEmpty);
+	}
+
+	@Test
 	void waitIsRepeatedAfterABrokenConnection() throws SQLException {
 		failOnAServedConnection("08006", 0);
 		exhaustThePoolAgain();
@@ -254,11 +274,15 @@ class FailedLoginTests {
 	private void failOnAServedConnection(String state, int seconds) throws SQLException {
 		failToReconnect();
 		serve();
-		this.driver.beforeNext("UPDATE", () -> {
+		failNext("UPDATE", state, seconds);
+		failToReconnect();
+	}
+
+	private void failNext(String statement, String state, int seconds) {
+		this.driver.beforeNext(statement, () -> {
 			this.nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
 			throw new SQLException("on purpose", state);
 		});
-		failToReconnect();
 	}
 
 	private void exhaustThePoolAgain() throws SQLException {
