@@ -94,7 +94,7 @@ public final class MembershipFactory {
 		try {
 			Membership node = builder.build();
 			Objects.requireNonNull(NodeState.engine(node)).setHasNoCaches(true);
-			ReservedEntryWarning.watch(node, node.myself().payload());
+			ReservedEntryWarning.watch(node);
 			return node;
 		}
 		catch (InvalidPayloadException ex) {

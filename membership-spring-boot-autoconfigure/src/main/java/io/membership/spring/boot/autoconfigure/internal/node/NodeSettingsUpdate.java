@@ -173,9 +173,6 @@ final class NodeSettingsUpdate {
 
 	private void changePayload() {
 		this.membership.setPayload(this.payload);
-		Map<String, Object> added = new LinkedHashMap<>(this.updated.payload());
-		added.keySet().removeIf((key) -> !this.payload.containsKey(key) || this.previous.payload().containsKey(key));
-		ReservedEntryWarning.watch(this.membership, added);
 		logger.info(
 				"The configuration refresh changed these keys in this node's metadata " + "('membership.payload'): {}",
 				this.payload.keySet());

@@ -21,9 +21,9 @@ final class ReservedEntryWarning {
 	private ReservedEntryWarning() {
 	}
 
-	/** Watches the entries that the configuration has just added to a node. */
-	static void watch(Membership node, Map<String, Object> added) {
-		Map<String, Object> configured = new HashMap<>(added);
+	/** Watches a node that has only its configured entries so far. */
+	static void watch(Membership node) {
+		Map<String, Object> configured = new HashMap<>(node.myself().payload());
 		configured.keySet().retainAll(RESERVED);
 		if (!configured.isEmpty()) {
 			node.subscribe((event) -> {

@@ -192,12 +192,12 @@ class NodePropertyRefresherTests {
 	}
 
 	@Test
-	void addedEntryIsReportedIfAFeatureReplacesItBrieflyButARemovedOneIsNot(CapturedOutput output) {
+	void configuredEntryIsReportedIfAFeatureReplacesItBrieflyButARemovedOneIsNot(CapturedOutput output) {
+		configure(Map.of("membership.payload.ownership", "team-a", "membership.payload.stomp", "on"));
 		start(Map.of("membership.address", "127.0.0.1", "membership.advertise.host", "127.0.0.1", "membership.port",
 				"0"));
 		try (Membership node = this.membership) {
 			node.start();
-			change(Map.of("membership.payload.ownership", "team-a", "membership.payload.stomp", "on"));
 			remove("membership.payload.stomp");
 			node.setPayload("stomp", List.of(1));
 			node.setPayload("ownership", List.of(1));
