@@ -318,6 +318,20 @@ class CacheEvictionEdgeCaseTests {
 	}
 
 	@Test
+	void covariantGetCacheKeepsOnlyOneProxyForEqualCaches() {
+		TenantCacheManager tenants = new TenantCacheManager();
+		runnerWith(tenants).run((context) -> {
+			TenantCacheManager manager = context.getBean(TenantCacheManager.class);
+			ConcurrentMapCache first = tenants.current;
+			Cache proxy = manager.getCache("prices");
+			tenants.current = new CacheThatIsEqualByName("prices");
+			assertThat(manager.getCache("prices")).isSameAs(manager.getCache("prices"));
+			tenants.current = first;
+			assertThat(manager.getCache("prices")).isNotSameAs(proxy);
+		});
+	}
+
+	@Test
 	void proxyClassOfAManagerIsKnownAheadOfTime() {
 		BroadcastingCacheManagerPostProcessor processor = new BroadcastingCacheManagerPostProcessor(
 				new ListedCacheNames(List.of()), new DefaultListableBeanFactory());
