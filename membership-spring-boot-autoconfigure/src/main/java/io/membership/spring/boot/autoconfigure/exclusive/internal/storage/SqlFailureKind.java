@@ -61,14 +61,6 @@ enum SqlFailureKind {
 		return of(ex) == CONNECTION_LIMIT || MYSQL_USER_LIMIT.contains(ex.getErrorCode());
 	}
 
-	/**
-	 * Returns whether a login has found no suitable server among several. PostgreSQL's
-	 * driver then drops each server's error, whereas a network failure has a cause.
-	 */
-	static boolean mayHideLimitOfLogins(SQLException ex) {
-		return "08001".equals(ex.getSQLState()) && ex.getCause() == null;
-	}
-
 	/** Whether the server refuses the locks' statements, but may answer other queries. */
 	boolean isRefusal() {
 		return this == READ_ONLY || this == DISK_FULL || this == NO_ACCESS;
