@@ -3,7 +3,6 @@ package io.membership.spring.boot.autoconfigure.cache.internal.interception;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
-import java.util.function.Function;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.local.EvictionBroadcastingCache;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -31,7 +30,7 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 
 	private static final Logger logger = LoggerFactory.getLogger(CovariantGetCacheInterceptor.class);
 
-	private final Map<Cache, ProxiedCache> proxies = new ConcurrentReferenceHashMap<>();
+	private final Map<Object, Object> proxies = new ConcurrentReferenceHashMap<>();
 
 	/**
 	 * Matches a {@code getCache} method that returns a subtype of {@link Cache}. The
@@ -47,18 +46,8 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 	@Override
 	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		Object result = invocation.proceed();
-		if (!(result instanceof EvictionBroadcastingCache cache)) {
-			return result;
-		}
-		Function<Cache, ProxiedCache> factory = (target) -> new ProxiedCache(cache,
-				createProxy(invocation.getMethod().getReturnType(), cache));
-		ProxiedCache known = this.proxies.computeIfAbsent(cache.target(), factory);
-		// The caches of two tenants may be equal
-		if (known.cache().hasOtherEntriesThan(cache)) {
-			known = factory.apply(cache.target());
-			this.proxies.put(cache.target(), known);
-		}
-		return known.proxy();
+		return (result instanceof EvictionBroadcastingCache cache) ? this.proxies.computeIfAbsent(cache.identity(),
+				(any) -> createProxy(invocation.getMethod().getReturnType(), cache)) : result;
 	}
 
 	/**
@@ -103,9 +92,6 @@ final class CovariantGetCacheInterceptor extends StaticMethodMatcherPointcut imp
 		factory.setTargetClass(type);
 		factory.setProxyTargetClass(true);
 		return factory;
-	}
-
-	private record ProxiedCache(EvictionBroadcastingCache cache, Object proxy) {
 	}
 
 }

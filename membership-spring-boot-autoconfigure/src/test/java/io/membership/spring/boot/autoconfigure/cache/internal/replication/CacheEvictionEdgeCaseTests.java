@@ -295,9 +295,13 @@ class CacheEvictionEdgeCaseTests {
 		TenantCacheManager tenants = new TenantCacheManager();
 		runnerWith(tenants).run((context) -> {
 			TenantCacheManager manager = context.getBean(TenantCacheManager.class);
-			manager.getCache("prices").put(1, "north");
+			ConcurrentMapCache north = tenants.current;
+			Cache proxy = manager.getCache("prices");
+			proxy.put(1, "north");
 			tenants.current = new CacheThatIsEqualByName("prices");
 			assertThat(manager.getCache("prices").get(1)).isNull();
+			tenants.current = north;
+			assertThat(manager.getCache("prices")).isSameAs(proxy);
 		});
 	}
 
@@ -314,20 +318,6 @@ class CacheEvictionEdgeCaseTests {
 		runnerWith(new ManagerOfEqualCaches()).run((context) -> {
 			ManagerOfEqualCaches manager = context.getBean(ManagerOfEqualCaches.class);
 			assertThat(manager.getCache("prices")).isSameAs(manager.getCache("prices"));
-		});
-	}
-
-	@Test
-	void covariantGetCacheKeepsOnlyOneProxyForEqualCaches() {
-		TenantCacheManager tenants = new TenantCacheManager();
-		runnerWith(tenants).run((context) -> {
-			TenantCacheManager manager = context.getBean(TenantCacheManager.class);
-			ConcurrentMapCache first = tenants.current;
-			Cache proxy = manager.getCache("prices");
-			tenants.current = new CacheThatIsEqualByName("prices");
-			assertThat(manager.getCache("prices")).isSameAs(manager.getCache("prices"));
-			tenants.current = first;
-			assertThat(manager.getCache("prices")).isNotSameAs(proxy);
 		});
 	}
 
