@@ -6,7 +6,10 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,7 +54,7 @@ final class EventStreamClient implements AutoCloseable {
 	@Nullable String next() throws IOException {
 		String name = "";
 		List<String> data = new ArrayList<>();
-		for (String line = this.reader.readLine(); line != null; line = this.reader.readLine()) {
+		for (String line = readLine(); line != null; line = readLine()) {
 			if (line.isEmpty() && !data.isEmpty()) {
 				return name + String.join("\n", data);
 			}
@@ -63,6 +66,33 @@ final class EventStreamClient implements AutoCloseable {
 			}
 		}
 		return null;
+	}
+
+	private @Nullable String readLine() throws IOException {
+		try {
+			return this.reader.readLine();
+		}
+		catch (SocketTimeoutException ex) {
+			throw new IOException("The stream has stalled. The kernel's state of its sockets is:\n" + socketStates(),
+					ex);
+		}
+	}
+
+	/**
+	 * Returns Linux's rows for both ends of the connection, with their headings. If the
+	 * server's row has bytes in {@code tx_queue}, the kernel delays them, and the server
+	 * has not stopped writing.
+	 */
+	private String socketStates() throws IOException {
+		String port = ":%04X ".formatted(this.socket.getLocalPort());
+		List<String> rows = new ArrayList<>();
+		for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+			if (Files.isReadable(table)) {
+				rows.addAll(Files.readAllLines(table));
+			}
+		}
+		rows.removeIf((row) -> !row.contains(port) && !row.contains("tx_queue"));
+		return String.join("\n", rows);
 	}
 
 	@Override
