@@ -30,6 +30,9 @@ enum LibraryVersion {
 	/** The release {@code d215952f}, whose takeovers are late on a slow database. */
 	WITH_SLOW_TAKEOVER(loader("engines/08-d215952", "autoconfigure-d215952")),
 
+	/** The release {@code 6143d680}, the last before the job simulator. */
+	BEFORE_JOB_SIMULATOR(loader("engines/09-6143d68", "autoconfigure-6143d68")),
+
 	/** The latest release. */
 	RELEASED(loader("membership-core", "membership-spring-boot-autoconfigure")),
 
