@@ -33,6 +33,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code false}, or the job is {@link #resumable()}. A run that throws an exception of
  * its own is recorded as failed and is not repeated.
  * <p>
+ * Only transactions count as commits. A repeated run sends its emails and HTTP calls
+ * again, so give them an idempotency key, such as the ID of a committed row.
+ * <p>
  * An unscheduled call is recorded and reported like any run, but is never repeated. If it
  * throws an exception before its first commit, it has failed, whatever the cause, unless
  * its time limit has passed. A call from {@code @PostConstruct} or {@code @PreDestroy} is

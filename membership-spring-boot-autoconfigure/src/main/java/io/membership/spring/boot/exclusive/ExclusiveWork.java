@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Each acquisition of the lock increments a counter, the {@linkplain Lease#epoch()
  * epoch}. From then on, a job on the instance that held the lock before cannot commit a
  * Spring-managed transaction in the lock's database. Side effects such as emails and HTTP
- * calls may happen twice, so send the epoch with them as a fencing token.
+ * calls may happen twice. Send an idempotency key with them that every run reproduces,
+ * such as the ID of a committed row. The epoch is not such a key, because it changes when
+ * another instance takes over.
  *
  * @see Exclusive
  */

@@ -37,7 +37,12 @@ public interface Lease {
 
 	/**
 	 * Returns a fencing token. Another system can reject requests that carry a lower
-	 * token than it has already seen.
+	 * token than it has already seen, so that a former holder cannot overwrite newer
+	 * data.
+	 * <p>
+	 * The token does not prevent duplicates, because a run that is repeated after a
+	 * takeover has a higher one. To have a call take effect once, send an idempotency key
+	 * that every run reproduces, such as the ID of a committed row.
 	 * @return a number that grows each time the lock is acquired
 	 */
 	long epoch();
@@ -66,7 +71,8 @@ public interface Lease {
 	 * <p>
 	 * Use this time, not the current time, to decide which data to process. For example,
 	 * a report that was due on Monday at 23:00 should cover Monday, even if it runs on
-	 * Tuesday.
+	 * Tuesday. A run that is {@linkplain ExclusiveWork#requestRun requested} has a
+	 * trigger time of its own, even if it makes up for a failed run.
 	 * @return the trigger time, or the time of the call if no schedule caused the run
 	 * @throws UnsupportedOperationException if an implementation outside this library
 	 * does not override the method
