@@ -200,6 +200,15 @@ class DatabaseContractTests {
 
 		}
 
+		@Nested
+		class TimeoutRecipe extends TimeoutRecipeContract {
+
+			TimeoutRecipe() {
+				super(databases());
+			}
+
+		}
+
 	}
 
 	abstract static class OnServerWithIdleLimit extends OnServer {

@@ -97,7 +97,12 @@ final class ExclusiveJobTestApplication implements AutoCloseable {
 	}
 
 	void awaitHeartbeat() {
-		this.context.getBean(LockAcquisitionSwitch.class).setAllowed(true);
+		allowLocks(true);
+	}
+
+	/** Lets this instance acquire locks, or takes them away even during a run. */
+	void allowLocks(boolean isAllowed) {
+		this.context.getBean(LockAcquisitionSwitch.class).setAllowed(isAllowed);
 	}
 
 	boolean hasHeartbeatFailed() {
