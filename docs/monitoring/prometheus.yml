@@ -4,6 +4,8 @@ global:
 scrape_configs:
   - job_name: orders
     metrics_path: /actuator/prometheus
+    # If Spring Security protects the endpoints:
+    # basic_auth: { username: operator, password_file: /etc/prometheus/operator-password }
     static_configs:
       - targets: [ "app1.example.com:8080", "app2.example.com:8080" ]
 rule_files: [ "alerts.yml" ]
