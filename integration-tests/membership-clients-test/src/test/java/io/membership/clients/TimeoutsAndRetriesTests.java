@@ -1,0 +1,208 @@
+package io.membership.clients;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Runs one caller for each section of the manual's page on timeouts and retries, with
+ * only the dependencies, classes and properties of that section. The callers share the
+ * instances of a service, so that one fault tests them all. The streams stay open from
+ * the start, and are checked last, when they have been idle for the longest time.
+ */
+@Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "Needs a network namespace")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class TimeoutsAndRetriesTests {
+
+	private static final Duration STARTUP = Duration.ofMinutes(4);
+
+	/**
+	 * A call hangs if it takes longer. This is above the page's longest timeout, and
+	 * below the clients' default timeouts.
+	 */
+	private static final Duration HANGING = Duration.ofSeconds(29);
+
+	/** A gRPC server with default settings closes an idle stream at its third ping. */
+	private static final Duration IDLE_TIME_OF_STREAMS = Duration.ofSeconds(45);
+
+	private final Map<ClientKind, ApplicationProcess> callers = new EnumMap<>(ClientKind.class);
+
+	private final Map<ClientKind, Call> streams = new EnumMap<>(ClientKind.class);
+
+	@AutoClose
+	private PrivateNetwork network;
+
+	private ApplicationProcess survivor;
+
+	private long streamsOpenedAt;
+
+	@BeforeAll
+	void start() throws IOException {
+		this.network = new PrivateNetwork();
+		this.survivor = ApplicationProcess.startOrders(this.network, ApplicationProcess.SEED);
+		for (ClientKind kind : ClientKind.values()) {
+			this.callers.put(kind,
+					ApplicationProcess.startCaller(this.network, "127.0.1." + (kind.ordinal() + 1), kind));
+		}
+		awaitAnswersOf(this.survivor);
+		this.callers.forEach((kind, caller) -> this.streams.put(kind, Call.begin(kind, caller, "STREAM")));
+		await().until(() -> this.callers.values().stream().noneMatch((caller) -> caller.printed("streamed").isEmpty()));
+		this.streamsOpenedAt = System.nanoTime();
+	}
+
+	@Test
+	@Order(1)
+	void gatewaysPassOnPatchRequestsAndErrorResponses() {
+		for (ClientKind gateway : Stream.of(ClientKind.values()).filter(ClientKind::isGateway).toList()) {
+			Call patch = Call.begin(gateway, this.callers.get(gateway), "PATCH");
+			Call rejected = Call.begin(gateway, this.callers.get(gateway), "GET", "rejected");
+			awaitEnd(List.of(patch, rejected), HANGING);
+			assertThat(patch.result()).as("%s", patch).isEqualTo(this.survivor.host);
+			assertThat(rejected.result()).as("%s", rejected).endsWith("503 Try again later");
+		}
+	}
+
+	@Test
+	@Order(2)
+	void everyGetSucceedsAndNoPostIsRepeatedAfterAKill() throws Exception {
+		assertOnlyGetsAreRepeated("127.0.0.11", (victim) -> signal(victim, "KILL"));
+	}
+
+	@Test
+	@Order(3)
+	void everyGetSucceedsAndNoPostIsRepeatedAfterALostHost() throws Exception {
+		assertOnlyGetsAreRepeated("127.0.0.12", (victim) -> {
+			signal(victim, "STOP");
+			this.network.disconnect(victim.host);
+		});
+	}
+
+	@Test
+	@Order(4)
+	@Tag("exhaustive")
+	void everyGetSucceedsAndNoPostIsRepeatedAfterAFreeze() throws Exception {
+		assertOnlyGetsAreRepeated("127.0.0.13", (victim) -> signal(victim, "STOP"));
+	}
+
+	@Test
+	@Order(5)
+	void idleStreamsStayOpenOnlyThroughGatewaysAndGrpc() {
+		await().atMost(STARTUP).until(() -> System.nanoTime() - this.streamsOpenedAt > IDLE_TIME_OF_STREAMS.toNanos());
+		this.survivor.send("news");
+		this.streams.forEach((kind, stream) -> {
+			boolean staysOpen = kind.isGateway() || kind == ClientKind.GRPC;
+			assertThat(stream.hasEnded()).as("%s", stream).isEqualTo(!staysOpen);
+			if (staysOpen) {
+				await().untilAsserted(() -> assertThat(stream.caller().printed("streamed")).as("%s", stream)
+					.anyMatch((line) -> line.contains("news")));
+			}
+		});
+	}
+
+	/**
+	 * The fault hits calls that the instance has received, calls on idle connections, and
+	 * calls that need a new connection.
+	 */
+	private void assertOnlyGetsAreRepeated(String host, Fault fault) throws Exception {
+		ApplicationProcess victim = ApplicationProcess.startOrders(this.network, host);
+		awaitAnswersOf(this.survivor, victim);
+		victim.send("hold");
+		await().until(() -> !victim.printed("holding").isEmpty());
+		List<Call> calls = new ArrayList<>();
+		for (ClientKind kind : ClientKind.values()) {
+			calls.addAll(callUntilReceivedBy(victim, kind, "POST"));
+			calls.addAll(callUntilReceivedBy(victim, kind, "GET"));
+		}
+
+		fault.applyTo(victim);
+		calls.addAll(beginCalls("GET", 12));
+		calls.addAll(beginCalls("POST", 2));
+		awaitEnd(calls, HANGING);
+
+		List<Call> gets = calls.stream().filter(Call::isGet).toList();
+		System.out.println("The slowest GETs in milliseconds: " + gets.stream()
+			.collect(Collectors.toMap(Call::kind, Call::milliseconds, Math::max,
+					() -> new EnumMap<>(ClientKind.class))));
+		assertThat(gets).filteredOn((get) -> !get.result().equals(this.survivor.host)).as("failed GETs").isEmpty();
+		assertThat(calls).filteredOn((call) -> !call.isGet())
+			.filteredOn((post) -> post.timesReceivedBy(victim) + post.timesReceivedBy(this.survivor) > 1)
+			.as("repeated POSTs")
+			.isEmpty();
+	}
+
+	private List<Call> callUntilReceivedBy(ApplicationProcess victim, ClientKind kind, String method) {
+		List<Call> calls = new ArrayList<>();
+		await().pollInterval(Duration.ofMillis(20)).until(() -> {
+			if (calls.stream().allMatch(Call::hasEnded)) {
+				calls.add(Call.begin(kind, this.callers.get(kind), method));
+			}
+			return calls.stream().anyMatch((call) -> call.timesReceivedBy(victim) > 0);
+		});
+		return calls;
+	}
+
+	/** Also leaves idle connections to each instance in the callers' pools. */
+	private void awaitAnswersOf(ApplicationProcess... instances) {
+		List<String> hosts = Stream.of(instances).map((instance) -> instance.host).toList();
+		await().atMost(STARTUP)
+			.pollInterval(Duration.ofSeconds(1))
+			.failFast("A process has ended. See target/logs.",
+					() -> !Stream.concat(this.callers.values().stream(), Stream.of(instances))
+						.allMatch(ApplicationProcess::isAlive))
+			.untilAsserted(() -> {
+				List<Call> calls = beginCalls("GET", 8);
+				await().atMost(STARTUP)
+					.until(() -> calls.stream().allMatch((call) -> call.hasEnded() || !call.caller().isAlive()));
+				assertThat(calls.stream()
+					.collect(Collectors.groupingBy(Call::kind, Collectors.mapping(Call::result, Collectors.toSet()))))
+					.allSatisfy((kind, results) -> assertThat(results).as("%s", kind).hasSameElementsAs(hosts));
+			});
+	}
+
+	private List<Call> beginCalls(String method, int countForEachCaller) {
+		List<Call> calls = new ArrayList<>();
+		for (int i = 0; i < countForEachCaller; i++) {
+			this.callers.forEach((kind, caller) -> calls.add(Call.begin(kind, caller, method)));
+		}
+		return calls;
+	}
+
+	private static void awaitEnd(Collection<Call> calls, Duration limit) {
+		await().atMost(limit)
+			.untilAsserted(
+					() -> assertThat(calls).filteredOn((call) -> !call.hasEnded()).as("hanging calls").isEmpty());
+	}
+
+	private void signal(ApplicationProcess process, String signal) throws IOException, InterruptedException {
+		this.network.run("sh", "-c", "kill -" + signal + " " + process.pid());
+	}
+
+	private interface Fault {
+
+		void applyTo(ApplicationProcess victim) throws IOException, InterruptedException;
+
+	}
+
+}

@@ -1,0 +1,104 @@
+package io.membership.clients.applications;
+
+import java.util.List;
+import java.util.Scanner;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.membership.spring.boot.messages.ClusterMessages;
+import io.membership.spring.boot.messages.ClusterTopic;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The service {@code orders}, over HTTP and gRPC. It prints {@code received ID} for each
+ * call, and answers with its host. After the input {@code hold}, it answers no call. It
+ * sends any other input to its streams.
+ */
+@EnableAutoConfiguration
+@RestController
+public class OrdersApplication {
+
+	private final String host;
+
+	private final ClusterTopic<String> news;
+
+	private final List<StreamObserver<String>> grpcStreams = new CopyOnWriteArrayList<>();
+
+	private volatile boolean holding;
+
+	OrdersApplication(Environment environment, ClusterMessages messages) {
+		this.host = environment.getRequiredProperty("server.address");
+		this.news = messages.topic("news", String.class);
+	}
+
+	@RequestMapping("/orders/{id}")
+	String answer(@PathVariable("id") String id) {
+		System.out.println("received " + id);
+		if (this.holding) {
+			new Semaphore(0).acquireUninterruptibly();
+		}
+		return this.host;
+	}
+
+	@GetMapping("/orders/rejected")
+	ResponseEntity<String> reject() {
+		return ResponseEntity.status(503).body("Try again later");
+	}
+
+	@GetMapping("/orders/stream")
+	SseEmitter stream() {
+		return this.news.webMvc().sseEmitter();
+	}
+
+	@Bean
+	BindableService grpcService() {
+		return () -> ServerServiceDefinition.builder(GrpcMethods.SERVICE)
+			.addMethod(GrpcMethods.GET_ORDER, ServerCalls.asyncUnaryCall(this::answerOverGrpc))
+			.addMethod(GrpcMethods.PLACE_ORDER, ServerCalls.asyncUnaryCall(this::answerOverGrpc))
+			.addMethod(GrpcMethods.WATCH_ORDERS, ServerCalls.asyncServerStreamingCall((request, stream) -> {
+				stream.onNext("opened");
+				this.grpcStreams.add(stream);
+			}))
+			.build();
+	}
+
+	private void answerOverGrpc(String id, StreamObserver<String> reply) {
+		reply.onNext(answer(id));
+		reply.onCompleted();
+	}
+
+	private void execute(String command) {
+		if (command.equals("hold")) {
+			this.holding = true;
+			System.out.println("holding");
+		}
+		else {
+			this.news.publish(command);
+			this.grpcStreams.forEach((stream) -> stream.onNext(command));
+		}
+	}
+
+	public static void main(String[] arguments) {
+		OrdersApplication orders = SpringApplication.run(OrdersApplication.class, arguments)
+			.getBean(OrdersApplication.class);
+		new Scanner(System.in, UTF_8).forEachRemaining(orders::execute);
+		Runtime.getRuntime().halt(0);
+	}
+
+}

@@ -1,0 +1,36 @@
+package io.membership.clients.applications;
+
+import java.util.function.Consumer;
+
+import org.springframework.http.HttpMethod;
+import org.springframework.http.codec.ServerSentEvent;
+import org.springframework.web.reactive.function.client.WebClient;
+
+class WebClientCalls implements Client {
+
+	private final WebClient orders;
+
+	WebClientCalls(WebClient.Builder builder) {
+		this.orders = builder.clone().baseUrl("http://orders").build();
+	}
+
+	@Override
+	public String call(String method, String id) {
+		WebClient.RequestBodySpec request = this.orders.method(HttpMethod.valueOf(method)).uri("/orders/{id}", id);
+		return (method.equals("GET") ? request : request.bodyValue("order")).retrieve()
+			.bodyToMono(String.class)
+			.blockOptional()
+			.orElseThrow();
+	}
+
+	@Override
+	public void stream(Consumer<String> lines) {
+		this.orders.get()
+			.uri("/orders/stream")
+			.retrieve()
+			.bodyToFlux(ServerSentEvent.class)
+			.doOnNext((event) -> lines.accept(event.toString()))
+			.blockLast();
+	}
+
+}

@@ -1,0 +1,7 @@
+/**
+ * The classes that the manual quotes.
+ */
+@NullMarked
+package io.membership.clients.recipes;
+
+import org.jspecify.annotations.NullMarked;
