@@ -24,6 +24,9 @@ dependencies {
 	implementation("org.springframework.boot:spring-boot-starter-actuator")
 	// Calls by service name
 	implementation("org.springframework.cloud:spring-cloud-starter-loadbalancer")
+	// Timeouts and retries for those calls
+	implementation("org.springframework.boot:spring-boot-starter-restclient")
+	implementation("org.springframework.retry:spring-retry")
 	// The database for the job and its lock
 	implementation("org.springframework.boot:spring-boot-starter-jdbc")
 	runtimeOnly("com.h2database:h2")

@@ -8,13 +8,20 @@ spring:
     cache-names: prices
     caffeine:
       spec: expireAfterWrite=10m,recordStats
+  http:
+    clients:
+      connect-timeout: 1s
+      read-timeout: 5s
   cloud:
-    # AOT processing needs these two settings.
     refresh:
+      # AOT processing needs this setting, and the eager loading below.
       enabled: false
     loadbalancer:
       eager-load:
         clients: inventory
+      retry:
+        # Repeats a GET on other instances. That needs the dependency spring-retry.
+        max-retries-on-next-service-instance: 2
 
 membership:
   # Works on one machine, and keeps the demo on loopback (see LoopbackDefaults). Otherwise, use the name or address at

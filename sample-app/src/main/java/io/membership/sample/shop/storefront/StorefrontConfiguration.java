@@ -1,16 +1,15 @@
 package io.membership.sample.shop.storefront;
 
-import java.time.Duration;
-
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
-import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 /**
- * Provides an HTTP client that resolves service names in the cluster.
+ * Provides an HTTP client that resolves service names in the cluster. Its timeouts and
+ * retries are in {@code application.yml}.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("!inventory")
@@ -18,11 +17,8 @@ class StorefrontConfiguration {
 
 	@Bean
 	@LoadBalanced
-	RestClient.Builder loadBalancedRestClientBuilder() {
-		SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
-		requests.setConnectTimeout(Duration.ofSeconds(1));
-		requests.setReadTimeout(Duration.ofSeconds(10));
-		return RestClient.builder().requestFactory(requests);
+	RestClient.Builder loadBalancedRestClientBuilder(RestClientBuilderConfigurer configurer) {
+		return configurer.configure(RestClient.builder());
 	}
 
 }
