@@ -81,6 +81,19 @@ class CachesEndpointTests {
 		assertThat(secondRemote.get("tea")).isNull();
 	}
 
+	@Test
+	void requestWithoutANameClearsOnlyTheCachesThatTheCalledInstanceHasUsed() throws Exception {
+		ApplicationContext other = this.mesh.addInstance("b:3301").context();
+		fill(this.context, "cacheManager", "prices-globex");
+		Cache usedByBoth = fill(other, "cacheManager", "prices-globex");
+		Cache usedByOther = fill(other, "cacheManager", "prices-initech");
+
+		assertThat(delete("/actuator/caches")).isEqualTo(204);
+
+		assertThat(usedByBoth.get("tea")).isNull();
+		assertThat(usedByOther.get("tea")).isNotNull();
+	}
+
 	private static Cache fill(ApplicationContext instance, String manager, String name) {
 		Cache cache = Objects.requireNonNull(instance.getBean(manager, CacheManager.class).getCache(name));
 		cache.put("tea", 400);
