@@ -8,6 +8,8 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.stomp.MembershipStompAutoConfiguration;
 import jakarta.servlet.Filter;
 
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
@@ -19,6 +21,7 @@ import org.springframework.boot.websocket.autoconfigure.servlet.WebSocketMessagi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.messaging.Message;
@@ -30,6 +33,7 @@ import org.springframework.messaging.simp.annotation.SubscribeMapping;
 import org.springframework.messaging.simp.config.ChannelRegistration;
 import org.springframework.messaging.simp.config.MessageBrokerRegistry;
 import org.springframework.messaging.support.ChannelInterceptor;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.authorization.AuthorizationManager;
@@ -63,6 +67,11 @@ import org.springframework.web.socket.config.annotation.WebSocketTransportRegist
 		MembershipStompAutoConfiguration.class })
 @Import(StompApplication.Handlers.class)
 class StompApplication implements WebSocketMessageBrokerConfigurer {
+
+	@Lazy
+	@Autowired
+	@Qualifier("messageBrokerTaskScheduler")
+	private TaskScheduler scheduler;
 
 	private final boolean isOrdered;
 
@@ -101,7 +110,7 @@ class StompApplication implements WebSocketMessageBrokerConfigurer {
 
 	@Override
 	public void configureMessageBroker(MessageBrokerRegistry registry) {
-		registry.enableSimpleBroker("/topic", "/queue");
+		registry.enableSimpleBroker("/topic", "/queue").setTaskScheduler(this.scheduler);
 		registry.setApplicationDestinationPrefixes("/app");
 		registry.setPreservePublishOrder(this.isOrdered);
 	}

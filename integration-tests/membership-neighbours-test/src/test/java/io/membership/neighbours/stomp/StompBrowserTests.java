@@ -3,7 +3,7 @@ package io.membership.neighbours.stomp;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.membership.testsupport.Programs;
+import io.membership.neighbours.HeadlessChromium;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -11,8 +11,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
 
 import org.springframework.messaging.simp.SimpMessagingTemplate;
 
@@ -28,7 +26,7 @@ class StompBrowserTests {
 
 	@Test
 	void usersOnDifferentInstancesSeeOnlyWhatTheyMay(@TempDir Path profile) {
-		ChromeDriver browser = startBrowser(profile);
+		ChromeDriver browser = HeadlessChromium.start(profile);
 		try {
 			String alice = open(browser, this.cluster.b(), "user=alice");
 			String bob = open(browser, this.cluster.c(), "user=bob&sockjs");
@@ -59,19 +57,6 @@ class StompBrowserTests {
 		SharedInstances.eventually(() -> assertThat(
 				browser.executeScript("return [...document.querySelectorAll('li')].map((item) => item.textContent)"))
 			.isEqualTo(List.of(texts)));
-	}
-
-	private static ChromeDriver startBrowser(Path profile) {
-		ChromeOptions options = new ChromeOptions();
-		options.setBinary(Programs.require("chromium", "chromium-browser", "google-chrome").toFile());
-		options.addArguments("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
-				"--disable-background-networking", "--disable-component-update", "--disable-sync",
-				"--disable-dev-shm-usage", "--user-data-dir=" + profile);
-		return new ChromeDriver(
-				new ChromeDriverService.Builder().usingDriverExecutable(Programs.require("chromedriver").toFile())
-					.usingAnyFreePort()
-					.build(),
-				options);
 	}
 
 }

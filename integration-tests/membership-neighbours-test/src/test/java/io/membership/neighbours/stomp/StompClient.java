@@ -57,14 +57,23 @@ final class StompClient extends AbstractWebSocketHandler implements AutoCloseabl
 	private volatile boolean isStalled;
 
 	private StompClient(WebSocketClient client, String url, @Nullable String user) {
+		this(client, url, user, "0,0");
+	}
+
+	private StompClient(WebSocketClient client, String url, @Nullable String user, String heartbeat) {
 		String login = (user != null) ? "?user=" + URLEncoder.encode(user, StandardCharsets.UTF_8) : "";
 		this.session = client.execute(this, null, URI.create(url + login)).orTimeout(30, TimeUnit.SECONDS).join();
-		write(StompCommand.CONNECT, new byte[0], "accept-version", "1.2");
+		write(StompCommand.CONNECT, new byte[0], "accept-version", "1.2", "heart-beat", heartbeat);
 		assertThat(next().headers().getCommand()).isEqualTo(StompCommand.CONNECTED);
 	}
 
 	static StompClient overWebSocket(StompInstance instance, @Nullable String user) {
 		return new StompClient(WEB_SOCKET, "ws://" + instance.address() + "/ws", user);
+	}
+
+	/** Promises heartbeats but sends none, like a browser whose network is lost. */
+	static StompClient withoutItsHeartbeats(StompInstance instance, String user) {
+		return new StompClient(WEB_SOCKET, "ws://" + instance.address() + "/ws", user, "10000,0");
 	}
 
 	static StompClient overSockJs(StompInstance instance, @Nullable String user) {

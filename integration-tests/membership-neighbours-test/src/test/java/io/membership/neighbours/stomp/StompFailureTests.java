@@ -1,6 +1,7 @@
 package io.membership.neighbours.stomp;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -17,10 +18,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.messaging.simp.user.SimpUserRegistry;
 import org.springframework.messaging.support.AbstractSubscribableChannel;
 import org.springframework.web.socket.CloseStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests delivery with broken connections and with a client that stops reading. */
 @Timeout(300)
@@ -76,6 +79,19 @@ class StompFailureTests {
 
 		assertThat(List.of(webSocket.awaitClosed(), sockJs.awaitClosed()))
 			.containsOnly(CloseStatus.GOING_AWAY.withReason("This instance is shutting down. Reconnect."));
+	}
+
+	/** The manual's heartbeats end a session after three intervals of 10 s. */
+	@Test
+	@Tag("exhaustive")
+	void silentClientLeavesTheRegistryOfAnotherInstance() {
+		try (StompClient silent = StompClient.withoutItsHeartbeats(this.cluster.b(), "ann")) {
+			silent.subscribe("/topic/x");
+			SimpUserRegistry users = this.cluster.a().users();
+			SharedInstances.eventually(() -> assertThat(users.getUser("ann")).isNotNull());
+
+			await().atMost(Duration.ofSeconds(90)).until(() -> users.getUser("ann") == null);
+		}
 	}
 
 	@Test
