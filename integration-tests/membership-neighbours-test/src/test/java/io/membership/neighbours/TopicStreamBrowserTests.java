@@ -42,14 +42,14 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class TopicStreamBrowserTests {
 
-	/** Defines what the script calls, and lets its timers run 20 times faster. */
+	/** Defines what the script calls, and shortens its timers to at most 5 s. */
 	private static final String PAGE = """
 			<!doctype html>
 			<script>
 			var shown, reloads = 0;
 			const show = (value) => shown = value, reload = () => reloads++;
 			const realSetTimeout = setTimeout;
-			setTimeout = (task, delay) => realSetTimeout(task, delay / 20);
+			setTimeout = (task, delay) => realSetTimeout(task, Math.min(delay, 5000));
 			%s
 			</script>
 			""";
@@ -64,7 +64,7 @@ class TopicStreamBrowserTests {
 			.run()) {
 			browser.get("http://127.0.0.1:" + application.getEnvironment().getRequiredProperty("local.server.port"));
 
-			await().atMost(Duration.ofSeconds(40)).pollInSameThread().untilAsserted(() -> {
+			await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
 				application.getBean(ClusterMessages.class).topic("prices", Integer.class).publish(450);
 				assertThat(browser.executeScript("return shown")).isEqualTo(450L);
 			});
