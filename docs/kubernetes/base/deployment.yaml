@@ -77,21 +77,28 @@ spec:
             - name: membership-tcp
               containerPort: 3301
               protocol: TCP
+          # A probe waits behind the application's requests, so a busy pod exceeds the default timeout of 1 s
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
               port: http
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 60
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness
               port: http
+            # Restarts a pod only after three minutes of failures. Otherwise, a short overload can restart all pods at once.
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 18
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness
               port: http
             periodSeconds: 5
+            timeoutSeconds: 5
           lifecycle:
             preStop:
               # Waits until proxies have stopped sending requests. Requires Kubernetes 1.30.

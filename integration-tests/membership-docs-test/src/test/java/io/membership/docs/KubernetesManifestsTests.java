@@ -12,6 +12,9 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -25,6 +28,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpecBuilder;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,11 @@ class KubernetesManifestsTests {
 
 	/** The label that each overlay replaces with the name of its service. */
 	private static final Map<String, String> SERVICE_LABEL = Map.of("app", "app");
+
+	private static final LabelSelector BOTH_NAMESPACES = new LabelSelectorBuilder()
+		.withMatchExpressions(
+				new LabelSelectorRequirement("kubernetes.io/metadata.name", "In", List.of("shop", "billing")))
+		.build();
 
 	private static final Path MANIFESTS = DocumentationFiles.ROOT.resolve("docs/kubernetes");
 
@@ -94,8 +103,11 @@ class KubernetesManifestsTests {
 		List<Path> kustomizations = DocumentationFiles.under("docs/kubernetes", "kustomization.yaml");
 		List<Path> listed = new ArrayList<>();
 		for (Path file : kustomizations) {
-			assertThat(yaml(file).get("resources")).asInstanceOf(InstanceOfAssertFactories.list(String.class))
-				.allSatisfy((resource) -> listed.add(file.resolveSibling(resource).normalize()));
+			for (String key : List.of("resources", "components")) {
+				assertThat(yaml(file).getOrDefault(key, List.of()))
+					.asInstanceOf(InstanceOfAssertFactories.list(String.class))
+					.allSatisfy((resource) -> listed.add(file.resolveSibling(resource).normalize()));
+			}
 		}
 		assertThat(listed).allSatisfy((resource) -> assertThat(resource).exists());
 		assertThat(DocumentationFiles.under("docs/kubernetes", ".yaml"))
@@ -112,6 +124,56 @@ class KubernetesManifestsTests {
 		assertThat(egress.getEgress().get(0).getPorts()).containsAll(this.ingress.getIngress().get(0).getPorts())
 			.containsAll(this.httpPolicy.getIngress().get(0).getPorts());
 		assertThat(ports(egress.getEgress().get(1).getPorts())).containsExactly(tuple(53, "UDP"), tuple(53, "TCP"));
+	}
+
+	@Test
+	void ingressPolicyAcrossNamespacesOnlyAddsTheNamespaceSelector() {
+		NetworkPolicySpec expected = new NetworkPolicySpecBuilder(this.ingress).build();
+		expected.getIngress().get(0).getFrom().get(0).setNamespaceSelector(BOTH_NAMESPACES);
+
+		assertThat(manifest("namespaces/ingress/networkpolicy.yaml", NetworkPolicy.class).getSpec())
+			.isEqualTo(expected);
+	}
+
+	@Test
+	void egressPolicyAcrossNamespacesOnlyAddsTheNamespaceSelector() {
+		NetworkPolicySpec expected = manifest("egress/networkpolicy.yaml", NetworkPolicy.class).getSpec();
+		expected.setEgress(List.of(expected.getEgress().get(0)));
+		expected.getEgress().get(0).getTo().get(0).setNamespaceSelector(BOTH_NAMESPACES);
+
+		assertThat(manifest("namespaces/egress/networkpolicy.yaml", NetworkPolicy.class).getSpec()).isEqualTo(expected);
+	}
+
+	@Test
+	void policiesDoNotReplaceEachOther() {
+		assertThat(DocumentationFiles.under("docs/kubernetes", "networkpolicy.yaml"))
+			.extracting((file) -> manifest(file.toString(), NetworkPolicy.class).getMetadata().getName())
+			.doesNotHaveDuplicates();
+	}
+
+	@Test
+	void serviceInAnotherNamespaceUsesTheNameAndSeedOfTheFirst() {
+		Deployment patch = (Deployment) KubernetesManifests.read(onlyPatch("namespaces/join")).get(0);
+		Container patched = patch.getSpec().getTemplate().getSpec().getContainers().get(0);
+		String service = this.seeds.getMetadata().getName();
+		String firstSeed = "dns:///" + service + ".shop.svc.cluster.local:" + MEMBERSHIP;
+
+		assertThat(patch.getMetadata().getName()).isEqualTo(this.deployment.getMetadata().getName());
+		assertThat(patched.getName()).isEqualTo(this.container.getName());
+		assertThat(patched.getEnv()).extracting(EnvVar::getName, EnvVar::getValue)
+			.containsExactly(tuple("MEMBERSHIP_CLUSTERNAME", "shop"),
+					tuple("MEMBERSHIP_SEEDS", firstSeed + ",dns:///" + service + ":" + MEMBERSHIP));
+		assertThat(yaml(MANIFESTS.resolve("namespaces/checkout/kustomization.yaml"))).containsEntry("components",
+				List.of("../join"));
+		assertThat(this.page).contains(firstSeed);
+	}
+
+	private static String onlyPatch(String directory) {
+		return assertThat(yaml(MANIFESTS.resolve(directory).resolve("kustomization.yaml")).get("patches"))
+			.asInstanceOf(InstanceOfAssertFactories.LIST)
+			.singleElement(InstanceOfAssertFactories.MAP)
+			.extractingByKey("patch", InstanceOfAssertFactories.STRING)
+			.actual();
 	}
 
 	@Test
@@ -237,6 +299,19 @@ class KubernetesManifestsTests {
 		assertThat(path(this.container.getStartupProbe())).isEqualTo("/actuator/health/liveness");
 		assertThat(path(this.container.getLivenessProbe())).isEqualTo("/actuator/health/liveness");
 		assertThat(path(this.container.getReadinessProbe())).isEqualTo("/actuator/health/readiness");
+	}
+
+	@Test
+	void probesWaitForABusyPod() {
+		assertThat(List.of(this.container.getStartupProbe(), this.container.getLivenessProbe(),
+				this.container.getReadinessProbe()))
+			.allSatisfy((probe) -> assertThat(probe.getTimeoutSeconds()).isGreaterThanOrEqualTo(5));
+	}
+
+	@Test
+	void livenessProbeToleratesThreeMinutesOfFailures() {
+		Probe liveness = this.container.getLivenessProbe();
+		assertThat(liveness.getPeriodSeconds() * liveness.getFailureThreshold()).isGreaterThanOrEqualTo(180);
 	}
 
 	private static String path(Probe probe) {
