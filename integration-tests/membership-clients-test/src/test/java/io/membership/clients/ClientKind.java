@@ -65,4 +65,8 @@ enum ClientKind {
 		return this.heading.startsWith("Gateway");
 	}
 
+	boolean keepsIdleStreams() {
+		return isGateway() || this == GRPC;
+	}
+
 }

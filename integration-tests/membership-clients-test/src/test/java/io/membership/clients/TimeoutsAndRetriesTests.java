@@ -68,7 +68,11 @@ class TimeoutsAndRetriesTests {
 		}
 		awaitAnswersOf(this.survivor);
 		this.callers.forEach((kind, caller) -> this.streams.put(kind, Call.begin(kind, caller, "STREAM")));
-		await().until(() -> this.callers.values().stream().noneMatch((caller) -> caller.printed("streamed").isEmpty()));
+		this.streams.values()
+			.stream()
+			.filter((stream) -> stream.kind().keepsIdleStreams())
+			.forEach((stream) -> await()
+				.untilAsserted(() -> assertThat(stream.caller().printed("streamed")).as("%s", stream).isNotEmpty()));
 		this.streamsOpenedAt = System.nanoTime();
 	}
 
@@ -112,9 +116,8 @@ class TimeoutsAndRetriesTests {
 		await().atMost(STARTUP).until(() -> System.nanoTime() - this.streamsOpenedAt > IDLE_TIME_OF_STREAMS.toNanos());
 		this.survivor.send("news");
 		this.streams.forEach((kind, stream) -> {
-			boolean staysOpen = kind.isGateway() || kind == ClientKind.GRPC;
-			assertThat(stream.hasEnded()).as("%s", stream).isEqualTo(!staysOpen);
-			if (staysOpen) {
+			assertThat(stream.hasEnded()).as("%s", stream).isEqualTo(!kind.keepsIdleStreams());
+			if (kind.keepsIdleStreams()) {
 				await().untilAsserted(() -> assertThat(stream.caller().printed("streamed")).as("%s", stream)
 					.anyMatch((line) -> line.contains("news")));
 			}

@@ -12,8 +12,12 @@ class GrpcCalls implements Client {
 
 	private final Channel orders;
 
+	/** Answers to other calls would keep the connection of a stream from being idle. */
+	private final Channel streams;
+
 	GrpcCalls(GrpcChannelFactory channels) {
 		this.orders = channels.createChannel("orders");
+		this.streams = channels.createChannel("orders");
 	}
 
 	@Override
@@ -24,7 +28,7 @@ class GrpcCalls implements Client {
 
 	@Override
 	public void stream(Consumer<String> lines) {
-		ClientCalls.blockingServerStreamingCall(this.orders, GrpcMethods.WATCH_ORDERS, CallOptions.DEFAULT, "")
+		ClientCalls.blockingServerStreamingCall(this.streams, GrpcMethods.WATCH_ORDERS, CallOptions.DEFAULT, "")
 			.forEachRemaining(lines);
 	}
 
