@@ -16,7 +16,8 @@ x-environment: &environment
   MEMBERSHIP_ADVERTISE_HOST: ""
   MEMBERSHIP_ENCRYPTION_KEY: ${CLUSTER_KEY:?create a key as docs/security.md describes}
   MEMBERSHIP_EXCLUSIVE_INITIALIZESCHEMA: always
-  SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?socketTimeout=60
+  # The limit for idle transactions frees a lost holder's row locks before the socket timeout ends the repeated run.
+  SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?socketTimeout=60&options=-c%20idle_in_transaction_session_timeout=30s
   SPRING_DATASOURCE_USERNAME: shop
   SPRING_DATASOURCE_PASSWORD: shop
 
