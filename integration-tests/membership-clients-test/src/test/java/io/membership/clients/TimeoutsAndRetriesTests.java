@@ -64,7 +64,7 @@ class TimeoutsAndRetriesTests {
 		this.survivor = ApplicationProcess.startOrders(this.network, ApplicationProcess.SEED);
 		for (ClientKind kind : ClientKind.values()) {
 			this.callers.put(kind,
-					ApplicationProcess.startCaller(this.network, "127.0.1." + (kind.ordinal() + 1), kind));
+					ApplicationProcess.startCaller(this.network, "127.0.1." + (this.callers.size() + 1), kind));
 		}
 		awaitAnswersOf(this.survivor);
 		this.callers.forEach((kind, caller) -> this.streams.put(kind, Call.begin(kind, caller, "STREAM")));
