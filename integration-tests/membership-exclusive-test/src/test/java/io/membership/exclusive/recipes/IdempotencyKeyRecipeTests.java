@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -31,6 +32,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
+import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 
 import static java.util.Objects.requireNonNull;
@@ -86,6 +89,14 @@ class IdempotencyKeyRecipeTests {
 		assertThat(bank.paymentsBy(KEY)).isOne();
 		assertThat(bank.paymentsBy(TRIGGER_TIME)).isEqualTo(2);
 		assertThat(jdbc.queryForObject("SELECT paid FROM payout", Boolean.class)).isTrue();
+
+		// A rejected payout fails the run, but does not keep the next one from being paid
+		jdbc.update("INSERT INTO payout VALUES (8, 100, false), (9, 100, false)");
+		work.requestRun("payouts", null);
+		respond(bank.awaitCall(), 422);
+		respond(bank.awaitCall(), 200);
+		awaitOutcomes(work, "failed", "completed", "failed", "interrupted");
+		assertThat(jdbc.queryForList("SELECT id FROM payout WHERE NOT paid", Long.class)).hasSize(1);
 	}
 
 	private static void awaitOutcomes(ExclusiveWork work, String... latestFirst) {
@@ -166,19 +177,30 @@ class IdempotencyKeyRecipeTests {
 		@Scheduled(cron = "${payouts.cron}")
 		@Exclusive(value = "payouts", resumable = true)
 		void payAll() {
+			List<String> rejected = new ArrayList<>();
 			for (Map<String, Object> payout : this.jdbc.queryForList("SELECT id, amount FROM payout WHERE NOT paid")) {
 				if (!Lease.current().isValid()) {
 					return;
 				}
-				this.bank.post()
-					.uri("/payments")
-					.header("Idempotency-Key", "payout-" + payout.get("id"))
-					.body(payout)
-					.retrieve()
-					.toBodilessEntity();
-				this.transaction.executeWithoutResult(
-						(status) -> this.jdbc.update("UPDATE payout SET paid = true WHERE id = ?", payout.get("id")));
+				try {
+					pay(payout);
+				}
+				catch (HttpClientErrorException ex) {
+					rejected.add(payout.get("id") + ": " + ex.getStatusCode());
+				}
 			}
+			Assert.state(rejected.isEmpty(), "The bank has rejected these payouts: " + rejected);
+		}
+
+		private void pay(Map<String, Object> payout) {
+			this.bank.post()
+				.uri("/payments")
+				.header("Idempotency-Key", "payout-" + payout.get("id"))
+				.body(payout)
+				.retrieve()
+				.toBodilessEntity();
+			this.transaction.executeWithoutResult(
+					(status) -> this.jdbc.update("UPDATE payout SET paid = true WHERE id = ?", payout.get("id")));
 		}
 
 	}
