@@ -12,6 +12,8 @@ spring:
     clients:
       connect-timeout: 1s
       read-timeout: 5s
+      imperative:
+        factory: jdk
   cloud:
     refresh:
       # AOT processing needs this setting, and the eager loading below.

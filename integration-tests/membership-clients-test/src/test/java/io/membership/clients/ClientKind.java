@@ -7,13 +7,14 @@ import io.membership.clients.applications.CallerApplication;
 
 /**
  * The kinds of client for which the manual has timeouts and retries. Some appear a second
- * time, beside a dependency that changes what Spring chooses for them.
+ * time, beside dependencies that change what Spring chooses for them.
  */
 enum ClientKind {
 
 	REST_CLIENT("RestClient", "RestClientCalls"),
 
-	REST_CLIENT_ON_REACTOR_NETTY("RestClient", "RestClientCalls", Dependency.WEB_CLIENT),
+	REST_CLIENT_WITH_OTHER_LIBRARIES("RestClient", "RestClientCalls", Dependency.APACHE_HTTP_CLIENT,
+			Dependency.WEB_CLIENT),
 
 	REST_TEMPLATE("RestClient", "RestTemplateCalls"),
 
@@ -27,7 +28,8 @@ enum ClientKind {
 
 	WEB_MVC_GATEWAY("Gateway on Web MVC", "GatewayCalls"),
 
-	WEB_MVC_GATEWAY_WITH_SPRING_RETRY("Gateway on Web MVC", "GatewayCalls", Dependency.SPRING_RETRY),
+	WEB_MVC_GATEWAY_WITH_OTHER_LIBRARIES("Gateway on Web MVC", "GatewayCalls", Dependency.APACHE_HTTP_CLIENT,
+			Dependency.SPRING_RETRY),
 
 	GRPC("gRPC client", "GrpcCalls");
 

@@ -14,6 +14,8 @@ enum Dependency {
 
 	SPRING_RETRY("spring-retry", "spring-retry"),
 
+	APACHE_HTTP_CLIENT("httpclient5", "http(client|core)5.*"),
+
 	WEB_MVC("spring-boot-starter-webmvc", "tomcat-.*|spring(-boot)?-(tomcat|webmvc|servlet)"),
 
 	REST_CLIENT("spring-boot-starter-restclient", "spring-boot-(restclient|http-client)"),

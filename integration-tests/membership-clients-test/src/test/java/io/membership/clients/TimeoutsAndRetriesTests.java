@@ -81,11 +81,23 @@ class TimeoutsAndRetriesTests {
 	void gatewaysPassOnPatchRequestsAndErrorResponses() {
 		for (ClientKind gateway : Stream.of(ClientKind.values()).filter(ClientKind::isGateway).toList()) {
 			Call patch = Call.begin(gateway, this.callers.get(gateway), "PATCH");
-			Call rejected = Call.begin(gateway, this.callers.get(gateway), "GET", "rejected");
+			Call rejected = Call.begin(gateway, this.callers.get(gateway), "GET", "rejected-get");
 			awaitEnd(List.of(patch, rejected), HANGING);
 			assertThat(patch.result()).as("%s", patch).isEqualTo(this.survivor.host);
 			assertThat(rejected.result()).as("%s", rejected).endsWith("503 Try again later");
 		}
+	}
+
+	@Test
+	@Order(1)
+	void postThatIsAnsweredWithAnErrorIsNotRepeated() {
+		List<Call> posts = Stream.of(ClientKind.values())
+			.filter((kind) -> kind != ClientKind.GRPC)
+			.map((kind) -> Call.begin(kind, this.callers.get(kind), "POST", "rejected-" + kind))
+			.toList();
+		awaitEnd(posts, HANGING);
+		await().untilAsserted(() -> assertThat(posts)
+			.allSatisfy((post) -> assertThat(post.timesReceivedBy(this.survivor)).as("%s", post).isOne()));
 	}
 
 	@Test

@@ -56,8 +56,9 @@ public class OrdersApplication {
 		return this.host;
 	}
 
-	@GetMapping("/orders/rejected")
-	ResponseEntity<String> reject() {
+	@RequestMapping("/orders/rejected-{id}")
+	ResponseEntity<String> reject(@PathVariable("id") String id) {
+		answer("rejected-" + id);
 		return ResponseEntity.status(503).body("Try again later");
 	}
 
