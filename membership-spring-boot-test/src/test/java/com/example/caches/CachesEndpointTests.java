@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Clears caches over HTTP, in an application with two cache managers. */
 @SpringBootTest(classes = CachesEndpointTests.Application.class, webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.cache.evict=prices*", "management.endpoints.web.exposure.include=caches",
-				"server.address=127.0.0.1" })
+				"spring.cache.type=caffeine", "server.address=127.0.0.1" })
 @AutoConfigureTestMembership
 class CachesEndpointTests {
 

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * instance has its own repository, so a test decides what a cache miss returns there.
  */
 @SpringBootTest(classes = TenantCacheTests.Application.class, webEnvironment = WebEnvironment.NONE,
-		properties = "membership.cache.evict=prices*")
+		properties = { "membership.cache.evict=prices*", "spring.cache.type=caffeine" })
 @AutoConfigureTestMembership
 class TenantCacheTests {
 

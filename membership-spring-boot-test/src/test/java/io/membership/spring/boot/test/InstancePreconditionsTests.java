@@ -1,6 +1,7 @@
 package io.membership.spring.boot.test;
 
-import net.bytebuddy.ByteBuddy;
+import javax.cache.CacheManager;
+
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.support.GenericApplicationContext;
@@ -29,15 +30,8 @@ class InstancePreconditionsTests {
 
 	@Test
 	void refusesJCache() {
-		// JCache on the class path would change the configuration of the cache tests
-		Class<?> manager = new ByteBuddy().subclass(Object.class)
-			.name("javax.cache.CacheManager")
-			.make()
-			.load(getClass().getClassLoader())
-			.getLoaded();
-		this.application.getBeanFactory().setBeanClassLoader(manager.getClassLoader());
 		assertThatNoException().isThrownBy(this::check);
-		this.application.registerBean(manager);
+		this.application.registerBean(CacheManager.class, () -> mock(CacheManager.class));
 		assertThatIllegalStateException().isThrownBy(this::check).withMessageContaining("spring.cache.type");
 	}
 
