@@ -20,7 +20,10 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          # The last version is the default
+          java-version: |
+            25
+            17
           cache: maven
       # .ci/programs installs MySQL with micromamba
       - uses: mamba-org/setup-micromamba@v2
@@ -29,7 +32,9 @@ jobs:
       # The script needs root to install programs. MAVEN_OPTS makes root use the cached repository in the runner's
       # home directory.
       - name: Run the exhaustive build
-        run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/exhaustive
+        run: >-
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64"
+          "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/exhaustive
       - name: Restore file ownership for the cache and the reports
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" "$HOME/.m2" .
