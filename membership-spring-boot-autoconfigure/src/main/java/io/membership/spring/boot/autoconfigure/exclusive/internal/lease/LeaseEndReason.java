@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 
+import java.util.Locale;
+
 /**
  * Every reason for which a {@link HeldLease} ends. With the first four, the holder gives
  * up its lock once no job's code runs under the lease. The others take effect at once. If
@@ -64,6 +66,11 @@ public enum LeaseEndReason {
 	CLOSED,
 
 	/** A test has taken the locks away. */
-	REVOKED
+	REVOKED;
+
+	/** Returns the word in the log, which {@code docs/reference/jobs.md} explains. */
+	String logName() {
+		return name().toLowerCase(Locale.ROOT).replace('_', '-');
+	}
 
 }
