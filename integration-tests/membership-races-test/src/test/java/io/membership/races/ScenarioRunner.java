@@ -14,9 +14,7 @@ import org.pastalab.fray.core.command.LambdaExecutor;
 import org.pastalab.fray.core.command.NetworkDelegateType;
 import org.pastalab.fray.core.command.SystemTimeDelegateType;
 import org.pastalab.fray.core.randomness.ControlledRandomProvider;
-import org.pastalab.fray.core.scheduler.PCTScheduler;
 import org.pastalab.fray.core.scheduler.POSScheduler;
-import org.pastalab.fray.core.scheduler.Scheduler;
 
 /**
  * Runs one scenario under Fray. Time is virtual, so a timeout expires only while no
@@ -30,11 +28,14 @@ final class ScenarioRunner {
 	 */
 	private static final int WARM_UP_SCHEDULES = 40;
 
+	/** A run with more steps fails as a livelock. */
+	private static final int MAX_STEPS = 200_000;
+
 	private final RaceScenario scenario;
 
 	private final Configuration configuration;
 
-	/** The length of the longest run that PCT has scheduled. */
+	/** The length of the longest run so far. */
 	private int steps = 1;
 
 	ScenarioRunner(RaceScenario scenario) {
@@ -43,7 +44,7 @@ final class ScenarioRunner {
 			scenario.body().run();
 			return Unit.INSTANCE;
 		});
-		this.configuration = new Configuration(new ExecutionInfo(executor, false, false, -1), reportsOf(scenario),
+		this.configuration = new Configuration(new ExecutionInfo(executor, false, false, MAX_STEPS), reportsOf(scenario),
 				/* iter= */ 1, /* timeout= */ Integer.MAX_VALUE, new POSScheduler(), new ControlledRandomProvider(),
 				/* fullSchedule= */ false, /* exploreMode= */ false,
 				/* noExitWhenBugFound= */ true, /* isReplay= */ false, /* noFray= */ false,
@@ -81,12 +82,12 @@ final class ScenarioRunner {
 	}
 
 	private @Nullable Throwable run(Schedule schedule) {
-		Scheduler scheduler = schedule.createScheduler();
+		EventuallyFairScheduler scheduler = new EventuallyFairScheduler(schedule.createScheduler());
 		this.configuration.setScheduler(scheduler);
 		this.configuration.setCurrentIteration(0);
 		Throwable cause = new TestRunner(this.configuration).run();
-		if (scheduler instanceof PCTScheduler counting) {
-			this.steps = Math.max(this.steps, counting.getCurrentStep());
+		if (!scheduler.hasSpun()) {
+			this.steps = Math.max(this.steps, scheduler.steps());
 		}
 		return cause;
 	}
