@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,20 +15,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests {@link BlockingWriters} with a timer that the test advances. */
+@ExtendWith(OutputCaptureExtension.class)
 class BlockingWritersTests {
+
+	private static final String WARNING = "Server-sent event streams wait, because slow clients block all 8 threads";
 
 	private static final int MAX_THREADS = 8;
 
 	private final Queue<Runnable> timer = new ConcurrentLinkedQueue<>();
 
-	private final BlockingWriters writers = new BlockingWriters(MAX_THREADS, (delay, task) -> this.timer.add(task));
+	private final AtomicLong nanoTime = new AtomicLong();
+
+	private final BlockingWriters writers = new BlockingWriters(MAX_THREADS, (delay, task) -> this.timer.add(task),
+			this.nanoTime::get);
 
 	private final CountDownLatch end = new CountDownLatch(1);
+
+	private final AtomicInteger writes = new AtomicInteger();
 
 	@AfterEach
 	void stop() {
@@ -45,11 +58,43 @@ class BlockingWritersTests {
 		List<StalledClient> clients = occupyThreads(MAX_THREADS);
 		CompletableFuture<Boolean> ranAfterTheOthers = new CompletableFuture<>();
 		this.writers.execute(() -> ranAfterTheOthers.complete(this.end.getCount() == 0));
-		IntStream.range(0, 1000).forEach((check) -> runCheck());
+		runChecks(1000);
 		this.end.countDown();
 		await().until(() -> ranAfterTheOthers.isDone() && clients.stream().allMatch((client) -> client.hasEnded));
 		assertThat(clients).noneMatch((client) -> client.wasInterrupted);
 		assertThat(ranAfterTheOthers).isCompletedWithValue(true);
+	}
+
+	@Test
+	void turnsPastTheBoundCauseOneWarningInTenSeconds(CapturedOutput output) {
+		occupyThreads(MAX_THREADS);
+		this.writers.execute(new StalledClient()::write);
+		runChecks(100);
+		assertThat(warningsIn(output)).singleElement().asString().endsWith("waiting=1");
+		this.writers.execute(new StalledClient()::write);
+		this.nanoTime.addAndGet(Duration.ofSeconds(10).toNanos());
+		runChecks(100);
+		assertThat(warningsIn(output)).hasSize(2).last().asString().endsWith("waiting=2");
+	}
+
+	@Test
+	void blockedThreadsCauseNoWarningWhileNoTurnWaits(CapturedOutput output) {
+		occupyThreads(MAX_THREADS - 1);
+		this.writers.execute(new StalledClient()::write);
+		Runnable check = this.timer.remove();
+		await().pollInterval(Duration.ofMillis(1)).until(() -> {
+			check.run();
+			return this.writes.get() == MAX_THREADS;
+		});
+		IntStream.range(0, 100).forEach((i) -> check.run());
+		assertThat(warningsIn(output)).isEmpty();
+	}
+
+	@Test
+	void turnThatWaitsForAFurtherThreadCausesNoWarning(CapturedOutput output) {
+		IntStream.range(0, MAX_THREADS).forEach((i) -> this.writers.execute(new StalledClient()::write));
+		runChecksUntil(() -> this.writes.get() == MAX_THREADS);
+		assertThat(warningsIn(output)).isEmpty();
 	}
 
 	@Test
@@ -100,6 +145,14 @@ class BlockingWritersTests {
 		});
 	}
 
+	private static List<String> warningsIn(CapturedOutput output) {
+		return output.getAll().lines().filter((line) -> line.contains(WARNING)).toList();
+	}
+
+	private void runChecks(int count) {
+		IntStream.range(0, count).forEach((check) -> runCheck());
+	}
+
 	private void runCheck() {
 		Runnable check = this.timer.poll();
 		if (check != null) {
@@ -117,6 +170,7 @@ class BlockingWritersTests {
 
 		void write() {
 			this.thread = Thread.currentThread();
+			BlockingWritersTests.this.writes.incrementAndGet();
 			try {
 				BlockingWritersTests.this.end.await();
 			}
