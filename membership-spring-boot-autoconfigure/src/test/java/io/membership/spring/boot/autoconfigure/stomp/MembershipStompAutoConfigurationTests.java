@@ -32,7 +32,9 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
@@ -122,6 +124,11 @@ class MembershipStompAutoConfigurationTests {
 			assertThat(context.getBean(DefaultUserDestinationResolver.class).getSimpUserRegistry())
 				.isSameAs(context.getBean("userRegistry"));
 		});
+	}
+
+	@Test
+	void customResolverWithTheClusterRegistryFailsTheStartup() {
+		assertFails(this.runner.withUserConfiguration(ClusterResolver.class), "Extend DefaultUserDestinationResolver");
 	}
 
 	@Test
@@ -243,6 +250,17 @@ class MembershipStompAutoConfigurationTests {
 
 	private WebApplicationContextRunner withTransport(Messages messages) {
 		return this.runner.withBean(MembershipStompAutoConfiguration.MESSAGES_BEAN, Messages.class, () -> messages);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ClusterResolver {
+
+		@Bean
+		@Primary
+		DefaultUserDestinationResolver customResolver(SimpUserRegistry registry) {
+			return new DefaultUserDestinationResolver(registry);
+		}
+
 	}
 
 	@Configuration(proxyBeanMethods = false)

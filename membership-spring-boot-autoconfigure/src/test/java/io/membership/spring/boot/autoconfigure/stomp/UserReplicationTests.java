@@ -135,6 +135,14 @@ class UserReplicationTests {
 	}
 
 	@Test
+	void sessionIdThatAnotherUserReusesIsListedOnlyForThatUser() {
+		connect("s", "alice");
+		connect("s", "bob");
+		settle();
+		assertThat(this.replica.sessions.users()).containsExactly("bob");
+	}
+
+	@Test
 	void asksAgainUntilAnswered() {
 		connect("s", "alice");
 		this.replica.sees(this.source, MemberStatus.DEAD);
