@@ -17,6 +17,7 @@ import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.scenario.Fault;
 import io.membership.exclusive.simulation.scenario.FaultKind;
 import io.membership.exclusive.simulation.scenario.FaultKind.Target;
+import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.Point;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class FaultInjector {
 
 	/** How long a fault waits for an instance to pass its point. */
 	private static final long POINT_TIMEOUT_MILLIS = 40_000;
+
+	/** One job passes a point less often, and may first have to recover from a fault. */
+	private static final long JOB_POINT_TIMEOUT_MILLIS = 100_000;
 
 	private static final long DEPLOYMENT_DOWNTIME_MILLIS = 2000;
 
@@ -62,11 +66,12 @@ final class FaultInjector {
 		this.pending++;
 		this.environment.at(fault.from(), () -> {
 			if (fault.point() == Point.ANYWHERE) {
-				begin(fault, this.nodes.on(fault.node()));
+				begin(fault, this.nodes.on(fault.node()), null);
 			}
 			else {
 				this.atPoints.add(fault);
-				this.scheduler.await(fault, () -> !this.atPoints.contains(fault), POINT_TIMEOUT_MILLIS * 1_000_000);
+				this.scheduler.await(fault, () -> !this.atPoints.contains(fault),
+						((fault.job() != null) ? JOB_POINT_TIMEOUT_MILLIS : POINT_TIMEOUT_MILLIS) * 1_000_000);
 				if (this.atPoints.remove(fault)) {
 					this.trace.print("FAULT", () -> fault + " is dropped, because no instance has passed its point");
 				}
@@ -81,25 +86,26 @@ final class FaultInjector {
 	}
 
 	/** Begins the first fault that waits for a point, and returns it. */
-	@Nullable Incident pass(Point point, Instance instance) {
+	@Nullable Incident pass(Point point, Instance instance, @Nullable JobKind job) {
 		for (Fault fault : this.atPoints) {
-			if (fault.point() == point && !instance.process.isDead()) {
+			if (fault.point() == point && (fault.job() == null || fault.job() == job) && !instance.process.isDead()
+					&& canBeHit(instance, fault.kind())) {
 				this.atPoints.remove(fault);
 				this.scheduler.signal(fault);
-				return begin(fault, instance);
+				return begin(fault, instance, job);
 			}
 		}
 		return null;
 	}
 
-	private @Nullable Incident begin(Fault fault, @Nullable Instance victim) {
+	private @Nullable Incident begin(Fault fault, @Nullable Instance victim, @Nullable JobKind job) {
 		FaultKind kind = fault.kind();
 		if (victim == null ? fault.node() != Fault.ALL : !canBeHit(victim, kind)) {
 			return null;
 		}
 		long now = this.journal.now();
 		boolean isOpenEnded = kind == FaultKind.SHUTDOWN || kind.target() == Target.DEPLOYMENT;
-		Incident incident = new Incident(kind, victim, fault.size(), now,
+		Incident incident = new Incident(fault, victim, job, now,
 				isOpenEnded ? Journal.NEVER : now + Math.max(1, fault.duration()));
 		this.journal.incidents.add(incident);
 		this.trace.print("FAULT", incident::toString);
@@ -192,7 +198,7 @@ final class FaultInjector {
 		this.nodes.changeVersion(change);
 		for (int node = 0; node < this.journal.scenario.instances(); node++) {
 			for (Instance instance = awaitUp(node); this.nodes.isOutdated(instance); instance = awaitUp(node)) {
-				begin(new Fault(FaultKind.SHUTDOWN, node, Point.ANYWHERE, 0, DEPLOYMENT_DOWNTIME_MILLIS, 0), instance);
+				begin(Fault.on(node, FaultKind.SHUTDOWN, 0, DEPLOYMENT_DOWNTIME_MILLIS, 0), instance, null);
 			}
 			this.scheduler.sleep(fault.duration());
 		}

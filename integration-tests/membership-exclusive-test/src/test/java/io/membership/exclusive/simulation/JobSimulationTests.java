@@ -11,13 +11,17 @@ import java.util.stream.Stream;
 
 import io.membership.exclusive.simulation.Simulation.Result;
 import io.membership.exclusive.simulation.check.Promise;
+import io.membership.exclusive.simulation.coverage.Coverage;
+import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.ScenarioGenerator;
+import io.membership.exclusive.simulation.scenario.ScenarioPlan;
 import io.membership.testsupport.PostgreSqlServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.core.io.ClassPathResource;
 
@@ -43,16 +47,20 @@ class JobSimulationTests {
 		assertThat(second.trace().sqlHash()).isEqualTo(first.trace().sqlHash());
 	}
 
-	@Tag("sweep")
 	@ParameterizedTest
-	@MethodSource("seeds")
-	void promisesHold(long seed) {
-		runAndVerify(this.onH2, ScenarioGenerator.generate(seed));
+	@ValueSource(ints = { 3, 4 })
+	void promisesHold(int offset) {
+		runAndVerify(this.onH2, ScenarioGenerator.generate(FIRST_SEED + offset));
 	}
 
-	static LongStream seeds() {
-		return Boolean.getBoolean("tests.all-seeds") ? LongStream.range(FIRST_SEED, FIRST_SEED + 20)
-				: LongStream.of(FIRST_SEED + 3, FIRST_SEED + 4);
+	@Test
+	@Tag("slow")
+	void promisesHoldInEverySituation() {
+		Coverage coverage = new Coverage();
+		for (long seed = FIRST_SEED; seed < FIRST_SEED + ScenarioPlan.SHORT_SEEDS; seed++) {
+			coverage.add(runAndVerify(this.onH2, ScenarioGenerator.generate(seed)).journal());
+		}
+		assertThat(coverage.missedBasicGoals()).as("the goals that no seed has reached").isEmpty();
 	}
 
 	@ParameterizedTest
@@ -73,10 +81,16 @@ class JobSimulationTests {
 	@Tag("slow")
 	@Tag("exhaustive")
 	void promisesHoldForOneSimulatedDay() {
+		Coverage planned = new Coverage();
 		long millis = 0;
 		for (long seed = FIRST_SEED; millis < Duration.ofDays(1).toMillis(); seed++) {
-			millis += runAndVerify(this.onH2, ScenarioGenerator.generate(seed)).journal().now();
+			Journal journal = runAndVerify(this.onH2, ScenarioGenerator.generate(seed)).journal();
+			millis += journal.now();
+			if (seed < FIRST_SEED + ScenarioPlan.PLANNED_SEEDS) {
+				planned.add(journal);
+			}
 		}
+		assertThat(planned.missedCombinations()).as("the faults that have hit nothing").isEmpty();
 	}
 
 	@Test

@@ -8,8 +8,10 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import io.membership.exclusive.simulation.Simulation.Result;
+import io.membership.exclusive.simulation.coverage.Coverage;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.ScenarioGenerator;
+import io.membership.exclusive.simulation.scenario.ScenarioPlan;
 import io.membership.testsupport.PostgreSqlServer;
 import org.jspecify.annotations.Nullable;
 
@@ -79,12 +81,18 @@ public final class JobSimulatorMain {
 		boolean traces = choose("trace", "false", "true").equals("true");
 		boolean shrinks = choose("shrink", "true", "false").equals("true");
 		Totals totals = new Totals();
-		for (Scenario scenario : scenarios()) {
+		Coverage coverage = new Coverage();
+		List<Scenario> scenarios = scenarios();
+		for (Scenario scenario : scenarios) {
 			Result result = simulator.run(scenario, traces ? this.out : null);
 			totals.add(result);
+			coverage.add(result.journal());
 			this.out.accept("timing=%d: %d statements, trace %016x".formatted(scenario.timing(),
 					result.trace().statements(), result.trace().sqlHash()));
 			simulator.explain(result, shrinks).forEach(this.out);
+		}
+		if (scenarios.size() > 1) {
+			coverage.describe().forEach(this.out);
 		}
 		totals.figures().forEach((name, figure) -> this.out.accept(name + ": " + figure));
 		return !totals.hasFailures();
@@ -94,7 +102,7 @@ public final class JobSimulatorMain {
 		if (!this.options.containsKey("seeds") && this.options.containsKey("faults")) {
 			return List.of(Scenario.DEFAULT.with(this.options));
 		}
-		String[] range = this.options.getOrDefault("seeds", "1-20").split("-", 2);
+		String[] range = this.options.getOrDefault("seeds", "1-" + ScenarioPlan.SHORT_SEEDS).split("-", 2);
 		List<Scenario> scenarios = LongStream
 			.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))
 			.mapToObj((seed) -> ScenarioGenerator.generate(seed).with(this.options))

@@ -2,6 +2,7 @@ package io.membership.exclusive.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -14,6 +15,7 @@ import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.journal.Trace;
 import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.runtime.SimulatedProcess;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.HeldLease;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,9 @@ final class LogCapture extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
 	private final Logger library = (Logger) LoggerFactory.getLogger("io.membership");
 
 	private final @Nullable Level formerLevel = this.library.getLevel();
+
+	/** The end of a per-run lease has the level DEBUG. */
+	private final Logger leases = (Logger) LoggerFactory.getLogger(HeldLease.class);
 
 	private final List<Appender<ILoggingEvent>> formerAppenders = new ArrayList<>();
 
@@ -44,12 +49,20 @@ final class LogCapture extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
 		capture.start();
 		capture.library.addAppender(capture);
 		capture.library.setLevel(Level.INFO);
+		capture.leases.setLevel(Level.DEBUG);
 		return capture;
 	}
 
 	@Override
 	protected void append(ILoggingEvent event) {
 		SimulatedProcess process = Scheduler.livingProcess();
+		Matcher leaseEnd = Trace.LEASE_END.matcher(event.getFormattedMessage());
+		if (process != null && leaseEnd.matches()) {
+			this.journal.leaseEnds.add(leaseEnd.group(2));
+		}
+		if (!event.getLevel().isGreaterOrEqual(Level.INFO)) {
+			return;
+		}
 		for (Instance instance : this.journal.instances) {
 			if (instance.process == process) {
 				IThrowableProxy cause = event.getThrowableProxy();
@@ -66,6 +79,7 @@ final class LogCapture extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
 	public void close() {
 		this.library.detachAppender(this);
 		this.library.setLevel(this.formerLevel);
+		this.leases.setLevel(null);
 		this.formerAppenders.forEach(this.root::addAppender);
 	}
 

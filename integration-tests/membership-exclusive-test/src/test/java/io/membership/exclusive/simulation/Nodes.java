@@ -3,18 +3,20 @@ package io.membership.exclusive.simulation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.ToLongFunction;
+import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
 
 import io.membership.exclusive.simulation.database.Database;
 import io.membership.exclusive.simulation.journal.Instance;
 import io.membership.exclusive.simulation.journal.Instance.Version;
 import io.membership.exclusive.simulation.journal.Journal;
+import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.journal.Trace;
 import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.runtime.SimulatedProcess;
 import io.membership.exclusive.simulation.scenario.Fault;
 import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.Point;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.Setting;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ final class Nodes {
 
 	private final Build build;
 
-	private final ToLongFunction<Instance> onRunBegin;
+	private final ToLongBiFunction<Point, Run> onPoint;
 
 	private final Map<Integer, Instance> latest = new HashMap<>();
 
@@ -46,13 +48,13 @@ final class Nodes {
 	private Version version;
 
 	Nodes(Scheduler scheduler, Journal journal, Trace trace, Database database, Build build,
-			ToLongFunction<Instance> onRunBegin) {
+			ToLongBiFunction<Point, Run> onPoint) {
 		this.scheduler = scheduler;
 		this.journal = journal;
 		this.trace = trace;
 		this.database = database;
 		this.build = build;
-		this.onRunBegin = onRunBegin;
+		this.onPoint = onPoint;
 		this.cluster = journal.scenario.has(Setting.NO_CLUSTER) ? null : new ClusterModel(journal.scenario);
 		this.version = new Version(journal.scenario.has(Setting.BEGINS_WITH_RELEASE), false, false);
 	}
@@ -71,7 +73,7 @@ final class Nodes {
 		this.trace.print(instance, () -> "starts with " + instance.version);
 		process.spawn("main", () -> {
 			this.applications.put(instance, library.start(new Host(instance, this.journal, this.trace,
-					this.database.pool(instance), this.cluster, () -> this.onRunBegin.applyAsLong(instance))));
+					this.database.pool(instance), this.cluster, this.onPoint)));
 			instance.readyAt = this.journal.now();
 		});
 	}

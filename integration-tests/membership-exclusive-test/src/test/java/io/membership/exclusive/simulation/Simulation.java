@@ -12,6 +12,7 @@ import io.membership.exclusive.simulation.database.Environment;
 import io.membership.exclusive.simulation.journal.Incident;
 import io.membership.exclusive.simulation.journal.Instance;
 import io.membership.exclusive.simulation.journal.Journal;
+import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.journal.Trace;
 import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.runtime.SimulatedProcess;
@@ -49,7 +50,7 @@ final class Simulation implements Environment {
 		this.outside = new SimulatedProcess(this.scheduler, Simulation.class.getClassLoader(), this.scheduler::millis,
 				scenario.random("outside"), false);
 		this.database = new Database(postgreSqlUrl, build.loader(), this.scheduler, this.journal, this.trace, this);
-		this.nodes = new Nodes(this.scheduler, this.journal, this.trace, this.database, build, this::onRunBegin);
+		this.nodes = new Nodes(this.scheduler, this.journal, this.trace, this.database, build, this::passInRun);
 		this.faults = new FaultInjector(this.scheduler, this.journal, this.trace, this, this.database, this.nodes);
 	}
 
@@ -111,13 +112,13 @@ final class Simulation implements Environment {
 	}
 
 	@Override
-	public boolean pass(Point point, Instance instance) {
-		Incident begun = this.faults.pass(point, instance);
+	public boolean pass(Point point, Instance instance, @Nullable JobKind job) {
+		Incident begun = this.faults.pass(point, instance, job);
 		return begun != null && begun.kind == FaultKind.BROKEN_CONNECTION;
 	}
 
-	private long onRunBegin(Instance instance) {
-		Incident begun = this.faults.pass(Point.RUN_BEGINS, instance);
+	private long passInRun(Point point, Run run) {
+		Incident begun = this.faults.pass(point, run.instance, run.job);
 		this.scheduler.sleep(0);
 		return (begun != null && begun.kind == FaultKind.HANG) ? begun.until - begun.from : 0;
 	}

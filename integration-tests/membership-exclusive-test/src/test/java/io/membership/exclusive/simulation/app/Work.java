@@ -8,6 +8,7 @@ import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.JobKind.Trait;
+import io.membership.exclusive.simulation.scenario.Point;
 import io.membership.spring.boot.exclusive.Lease;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -23,7 +24,8 @@ record Work(Host host, JdbcTemplate jdbc, TransactionTemplate transactions) {
 					lease.attempt());
 		this.host.trace().print(run.instance, () -> "BEGIN " + run);
 		try {
-			sleep(this.host.onRunBegin().getAsLong() + ((run.job == JobKind.LONG) ? JobKind.LONG_RUN_MILLIS : 0));
+			sleep(this.host.onPoint().applyAsLong(Point.RUN_BEGINS, run)
+					+ ((run.job == JobKind.LONG) ? JobKind.LONG_RUN_MILLIS : 0));
 			end(run, runSteps(run, lease) ? Run.Result.DONE : Run.Result.STOPPED);
 		}
 		catch (RuntimeException ex) {
@@ -62,6 +64,9 @@ record Work(Host host, JdbcTemplate jdbc, TransactionTemplate transactions) {
 		sleep(random.nextLong(run.job.stepMillis()));
 		if (run.job == JobKind.RATE && random.nextInt(10) == 0) {
 			throw new OwnFailure();
+		}
+		if (!run.commits.isEmpty()) {
+			sleep(this.host.onPoint().applyAsLong(Point.BEFORE_LATER_COMMIT, run));
 		}
 		run.commitRequestedAt = this.host.journal().now();
 	}

@@ -25,6 +25,9 @@ record ScheduleCheck(Journal journal, Verdict verdict, JobKind job) {
 		List<RunRow> rows = this.journal.rowsOf(this.job.lock());
 		this.verdict.require(Promise.JOB_KEEPS_ITS_RUNS, rows.stream().map(RunRow::jobKey).distinct().count() <= 1,
 				"The runs of", this.job.lock(), "belong to several jobs");
+		if (!rows.isEmpty()) {
+			verifyFirst(rows.get(0));
+		}
 		for (int i = 1; i < rows.size(); i++) {
 			RunRow last = rows.get(i - 1);
 			RunRow row = rows.get(i);
@@ -37,6 +40,33 @@ record ScheduleCheck(Journal journal, Verdict verdict, JobKind job) {
 			else if (this.job.schedule().isInterval()) {
 				verifyInterval(last, row);
 			}
+		}
+	}
+
+	/** No earlier row shows what was due, so the job's first deployment does. */
+	private void verifyFirst(RunRow row) {
+		long deployedAt = this.journal.instances.stream().mapToLong((instance) -> instance.readyAt).min().orElseThrow();
+		if (this.journal.incidents.any(0, deployedAt + CATCH_UP_MILLIS, (incident) -> true)
+				|| this.journal.incidents.any(0, Journal.NEVER, FaultKind.LOST_COMMITS) || (this.job == JobKind.DEPLOYED
+						&& this.journal.incidents.any(0, row.started(), FaultKind.RESCHEDULE))) {
+			return;
+		}
+		Schedule schedule = this.job.schedule();
+		long due = schedule.isCron() ? schedule.next(deployedAt + SKEW_MILLIS) : deployedAt;
+		boolean isUndisturbed = !this.journal.scenario.has(Setting.ONE_THREAD)
+				&& this.journal.isCalm(0, due + CATCH_UP_MILLIS);
+		if (schedule.isCron()) {
+			this.verdict.require(Promise.CRON_RUNS_ONCE, !isUndisturbed || row.trigger() <= due, row,
+					"is the first, although the job was due at", due);
+			// The library learns of a caller's job only from its first call
+			this.verdict.require(Promise.MISSED_TIMES_ARE_COUNTED,
+					this.job.has(Trait.HAS_CALLER) || row.missed() >= (row.trigger() - due) / schedule.period(), row,
+					"is the first, although the job was due at", due);
+		}
+		else if (schedule.isInterval()) {
+			this.verdict.require(Promise.INTERVAL_COUNTS_FROM_LAST_RUN,
+					!isUndisturbed || row.started() <= due + CATCH_UP_MILLIS, row,
+					"is the first, although the job was due at", due);
 		}
 	}
 

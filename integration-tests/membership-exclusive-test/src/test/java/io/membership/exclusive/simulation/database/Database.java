@@ -83,7 +83,7 @@ public final class Database implements AutoCloseable {
 	private Connection borrow(Instance instance, SplittableRandom network) throws SQLException {
 		Scheduler.checkAlive();
 		long deadline = this.scheduler.millis() + POOL_TIMEOUT_MILLIS;
-		while (active(instance, FaultKind.RESET, FaultKind.BLACK_HOLE, FaultKind.EMPTY_POOL) != null) {
+		while (hit(instance, FaultKind.RESET, FaultKind.BLACK_HOLE, FaultKind.EMPTY_POOL) != null) {
 			if (this.scheduler.millis() >= deadline) {
 				throw new SQLTransientConnectionException("No connection is available", "08001");
 			}
@@ -92,6 +92,17 @@ public final class Database implements AutoCloseable {
 		SimulatedConnection connection = new SimulatedConnection(this, instance, network, this.server.borrow());
 		this.connections.add(connection);
 		return Proxies.create(Connection.class, connection);
+	}
+
+	/**
+	 * Returns the fault that affects a statement now, and records that it has hit one.
+	 */
+	@Nullable Incident hit(Instance instance, FaultKind... kinds) {
+		Incident incident = active(instance, kinds);
+		if (incident != null) {
+			incident.hasHitStatement = true;
+		}
+		return incident;
 	}
 
 	@Nullable Incident active(Instance instance, FaultKind... kinds) {

@@ -37,7 +37,7 @@ final class SimulatedConnection implements InvocationHandler {
 	int networkTimeout = 60_000;
 
 	/** The run whose row the open transaction has written. */
-	private @Nullable Run writer;
+	@Nullable Run writer;
 
 	private long fencedAt = Journal.NEVER;
 

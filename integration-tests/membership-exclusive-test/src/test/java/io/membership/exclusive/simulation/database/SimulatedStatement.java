@@ -11,8 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.membership.exclusive.simulation.journal.Incident;
+import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.Point;
 import org.jspecify.annotations.Nullable;
 
@@ -84,11 +86,12 @@ final class SimulatedStatement implements InvocationHandler {
 	/** Sends the statement, and waits for its answer for up to so many milliseconds. */
 	void send(long timeout) throws SQLException {
 		this.connection.checkOpen();
+		JobKind job = job();
 		if (this.sql.kind() != StatementKind.FENCE || !this.connection.isFenced()) {
-			pass(this.sql.kind().before);
+			pass(this.sql.kind().before, job);
 		}
-		Incident hole = active(FaultKind.BLACK_HOLE);
-		Incident slow = persists() ? active(FaultKind.SLOW, FaultKind.SLOW_WRITES) : active(FaultKind.SLOW);
+		Incident hole = hit(FaultKind.BLACK_HOLE);
+		Incident slow = persists() ? hit(FaultKind.SLOW, FaultKind.SLOW_WRITES) : hit(FaultKind.SLOW);
 		long held = (hole != null) ? hole.until - this.scheduler.millis() : 0;
 		long delay = (slow != null) ? slow.size : 0;
 		if (hole == null && delay >= this.queryTimeout) {
@@ -100,10 +103,11 @@ final class SimulatedStatement implements InvocationHandler {
 		}
 		travel(held + delay / 2);
 		executeAfterRowLocks(Math.min(this.queryTimeout, timeout - held) - delay, this.queryTimeout <= timeout - held);
-		Incident loss = active(FaultKind.LOST_ANSWERS);
-		pass(this.sql.kind().after);
+		Incident loss = this.database.active(this.connection.instance, FaultKind.LOST_ANSWERS);
+		pass(this.sql.kind().after, job);
 		travel(delay / 2);
 		if (loss != null && persists() && this.connection.network.nextInt(100) < loss.size) {
+			loss.hasHitStatement = true;
 			throw breakConnection();
 		}
 		this.database.journal.unansweredOutcomes.remove(this.values);
@@ -113,13 +117,19 @@ final class SimulatedStatement implements InvocationHandler {
 		return this.sql.kind() == StatementKind.COMMIT || (this.sql.writes() && this.connection.isAutoCommit);
 	}
 
-	private @Nullable Incident active(FaultKind... kinds) {
-		return this.database.active(this.connection.instance, kinds);
+	/** Returns the job whose transaction the statement belongs to. */
+	private @Nullable JobKind job() {
+		Run writer = this.connection.writer;
+		return (writer != null) ? writer.job : null;
 	}
 
-	private void pass(Point point) throws SQLException {
+	private @Nullable Incident hit(FaultKind... kinds) {
+		return this.database.hit(this.connection.instance, kinds);
+	}
+
+	private void pass(Point point, @Nullable JobKind job) throws SQLException {
 		if (point != Point.ANYWHERE) {
-			if (this.database.environment.pass(point, this.connection.instance)) {
+			if (this.database.environment.pass(point, this.connection.instance, job)) {
 				throw breakConnection();
 			}
 			this.scheduler.sleep(0);
@@ -182,7 +192,7 @@ final class SimulatedStatement implements InvocationHandler {
 		if (this.connection.isClosedInServer) {
 			throw breakConnection();
 		}
-		if ((this.sql.writes() || this.sql.locks()) && active(FaultKind.READ_ONLY) != null) {
+		if ((this.sql.writes() || this.sql.locks()) && hit(FaultKind.READ_ONLY) != null) {
 			throw fail("25006", "The database is read-only");
 		}
 		if (kind == StatementKind.COMMIT || kind == StatementKind.ROLLBACK) {

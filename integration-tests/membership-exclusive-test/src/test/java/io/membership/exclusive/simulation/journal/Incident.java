@@ -2,7 +2,9 @@ package io.membership.exclusive.simulation.journal;
 
 import io.membership.exclusive.simulation.scenario.Fault;
 import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.Names;
+import io.membership.exclusive.simulation.scenario.Point;
 import org.jspecify.annotations.Nullable;
 
 /** A fault that has begun, with its actual time and victim. */
@@ -13,6 +15,11 @@ public final class Incident {
 	/** The instance that ran on the node when it began, or {@code null} for all nodes. */
 	public final @Nullable Instance victim;
 
+	public final Point point;
+
+	/** The job for which the victim has passed the point, if that is known. */
+	public final @Nullable JobKind job;
+
 	public final long size;
 
 	public final long from;
@@ -20,10 +27,15 @@ public final class Incident {
 	/** It is {@link Journal#NEVER} until a shutdown or a deployment has ended. */
 	public long until;
 
-	public Incident(FaultKind kind, @Nullable Instance victim, long size, long from, long until) {
-		this.kind = kind;
+	/** Whether it has delayed or failed a statement, or a request for a connection. */
+	public boolean hasHitStatement;
+
+	public Incident(Fault fault, @Nullable Instance victim, @Nullable JobKind job, long from, long until) {
+		this.kind = fault.kind();
+		this.point = fault.point();
+		this.job = job;
 		this.victim = victim;
-		this.size = size;
+		this.size = fault.size();
 		this.from = from;
 		this.until = until;
 	}

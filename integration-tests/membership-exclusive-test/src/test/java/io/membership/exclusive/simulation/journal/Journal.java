@@ -55,6 +55,9 @@ public final class Journal {
 
 	public final List<LogLine> log = new ArrayList<>();
 
+	/** The reason for each end of a lease, as the library has logged it. */
+	public final List<String> leaseEnds = new ArrayList<>();
+
 	/** The values of each statement that has stored an outcome, but got no answer. */
 	public final List<Map<?, ?>> unansweredOutcomes = new ArrayList<>();
 

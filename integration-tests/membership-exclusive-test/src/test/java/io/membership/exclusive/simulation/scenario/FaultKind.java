@@ -1,5 +1,8 @@
 package io.membership.exclusive.simulation.scenario;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /** What can go wrong, or be changed, while the jobs run. */
 public enum FaultKind {
 
@@ -73,6 +76,17 @@ public enum FaultKind {
 
 	public Target target() {
 		return this.target;
+	}
+
+	/** Returns the points at which the generator lets such a fault begin. */
+	public List<Point> points() {
+		return switch (this) {
+			case KILL, LOST_HOST, SHUTDOWN, PAUSE, RESET, BLACK_HOLE -> List.of(Point.values());
+			case BROKEN_CONNECTION -> Stream.of(Point.values()).filter(Point::isAtStatement).toList();
+			case HANG -> List.of(Point.RUN_BEGINS);
+			case BLOCKED_SCHEDULER, EMPTY_POOL -> List.of(Point.ANYWHERE, Point.RUN_BEGINS);
+			default -> List.of(Point.ANYWHERE);
+		};
 	}
 
 	public boolean isSlowness() {

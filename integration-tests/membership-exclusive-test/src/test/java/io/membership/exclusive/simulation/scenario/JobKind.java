@@ -114,6 +114,16 @@ public enum JobKind {
 		return ((this == LOOP) ? 3 : this.steps) * this.stepMillis + ((this == LONG) ? LONG_RUN_MILLIS : 0);
 	}
 
+	/** Returns the usual time from the start of one run to that of the next. */
+	long intervalMillis() {
+		return switch (this.schedule.type()) {
+			case CRON, FIXED_RATE -> this.schedule.period();
+			case FIXED_DELAY -> this.schedule.period() + longestMillis();
+			case REQUESTS -> 20_000;
+			case CALLS -> 5000;
+		};
+	}
+
 	public boolean has(Trait trait) {
 		return this.traits.contains(trait);
 	}
