@@ -164,13 +164,17 @@ public final class ScenarioGenerator {
 		}
 	}
 
-	/** Each kind occurs three times, for long enough to meet a run. */
+	/** Each kind hits every node, for long enough to meet a run. */
 	void addMixOf(FaultKind... kinds) {
 		this.jobs.addAll(List.of(JobKind.CRON, JobKind.RATE, JobKind.PER_RUN));
 		for (FaultKind kind : kinds) {
 			for (int i = 0; i < 3; i++) {
-				add(kind, Point.ANYWHERE, FIRST_MILLIS + this.random.nextLong(70_000),
-						this.random.nextLong(10_000, 25_000));
+				int node = (kind.target() == Target.SERVER) ? Fault.ALL : i % this.instances;
+				long from = FIRST_MILLIS + this.random.nextLong(70_000);
+				long duration = this.random.nextLong(10_000, 25_000);
+				// A small percentage could spare every answer
+				long size = (kind == FaultKind.LOST_ANSWERS) ? 50 : sizeOf(kind);
+				this.faults.add(Fault.on(node, kind, from, duration, size));
 			}
 		}
 	}
