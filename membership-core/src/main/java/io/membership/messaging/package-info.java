@@ -1,12 +1,64 @@
 /**
  * Implements {@link io.membership.Messages}: messages and requests between members over
  * TCP. This package is internal.
+ *
+ * <h2>The path of a message</h2>
+ * <ol>
+ * <li>{@code MessageService} validates the call, and {@code MessageRouter} selects the
+ * receivers. {@code ReceiverDirectory} reads their topics from a Bloom filter in each
+ * member's metadata. A message to this node goes directly to its inbox.</li>
+ * <li>{@code MessageTransport} finds or creates the {@code OutgoingLink} to the member. A
+ * sender opens one connection to each receiver, and closes it after a minute without
+ * messages.</li>
+ * <li>The link's {@code MemberOutbox} queues the message in a {@code TopicOutbox}, which
+ * gives it the topic's next sequence number. The sending call then returns.</li>
+ * <li>{@code FrameConnection} takes frames from the outbox while the socket has room, and
+ * {@code RecordCipher} encrypts them. Topics take turns chunk by chunk, so a large
+ * message does not hold up other topics.</li>
+ * <li>On the receiver, {@code ConnectionAcceptor} has created an
+ * {@code IncomingConnection}, which assembles the chunks. {@code SenderSequences} reports
+ * missing numbers to the listeners as a <em>gap</em>.</li>
+ * <li>The topic's {@code TopicInbox} queues the message, and a worker calls the
+ * listeners.</li>
+ * <li>{@code CreditLedger} then returns <em>credit</em>, which tells the sender how many
+ * bytes the receiver has finished. The sender begins no further message of a topic while
+ * 1 MiB is unfinished.</li>
+ * </ol>
  * <p>
- * An outgoing message passes {@code MessageService}, {@code MessageRouter}, a
- * {@code MemberOutbox} and an {@code OutgoingLink}. A {@code FrameConnection} carries it
- * to the receiver's {@code IncomingConnection}, which puts it into a {@code TopicInbox}.
- * Connections are served by a {@code MessageThread}, and application code runs in a
- * {@code WorkerPool}.
+ * A request takes the same path, but has an ID and a deadline in {@code PendingRequests}
+ * instead of a sequence number. Its reply waits in a {@code ReplyQueue}, and returns on
+ * the same connection.
+ * <h2>Threads and locks</h2>
+ * <p>
+ * One {@code MessageThread} serves all connections and the deadlines of requests, so
+ * their state needs no lock. It starts on first use, and is separate from the protocol
+ * thread, so that messages do not delay probes. One {@code WorkerPool} calls listeners
+ * and responders. A second pool completes the futures of requests, because a responder
+ * may itself wait for a reply.
+ * <p>
+ * The queues between these threads are guarded by monitors. A {@code MemberOutbox} guards
+ * its topic queues, a {@code TopicInbox} guards its {@code DeliveryQueue}, and the
+ * {@code ReplyBudget} guards all reply queues. The lock order is {@code TopicInbox},
+ * {@code ReplyBudget}, and then a {@code ByteBudget}, which counts memory. A
+ * {@code MemberOutbox} is also locked before its {@code ByteBudget}. None of these
+ * monitors is held while application code runs. None may be held while a task is
+ * submitted to the message thread, because a simulated thread runs the task immediately.
+ * <h2>Invariants</h2>
+ * <ol>
+ * <li>A message is never sent twice. The messages of one sender and topic are delivered
+ * in the order of their sequence numbers.</li>
+ * <li>A published message that does not fit into its queue still uses up a number, so the
+ * receiver can count the loss. A link reconnects even with empty queues, to reveal a loss
+ * that no later message follows.</li>
+ * <li>An inbox makes one call at a time. Each delivery records its progress, so a retry
+ * after an {@code Error} neither skips a listener nor calls it twice.</li>
+ * <li>A receiver always reads its connections, and drops what does not fit into an inbox.
+ * A slow topic therefore cannot block a connection.</li>
+ * <li>Queued content is counted in a budget. Replies have their own, because two members
+ * that call each other could otherwise deadlock.</li>
+ * <li>A request completes once, with whichever comes first: its reply, a failure or its
+ * deadline.</li>
+ * </ol>
  */
 @NullMarked
 package io.membership.messaging;

@@ -13,8 +13,16 @@
  * {@code LocalLockState} has at most one lease and one run. The state of a computed name
  * exists only during its calls.
  * <p>
- * Three types describe the life of a lock:
+ * {@code LeaseCoordinator} connects the parts. It runs the heartbeat, which renews the
+ * session, elects the holders and schedules missed runs, and it has the phases of a
+ * shutdown. These types describe the life of a lock:
  * <ul>
+ * <li>{@code LeaseSession} renews the session's row, which extends the leases of all
+ * locks that the process holds. It also keeps the <em>snapshot</em>, which is the content
+ * of the tables as this process last read it.</li>
+ * <li>{@code PerRunLockAcquirer} gets a per-run lock for one call. It decides how long
+ * the call waits for the database or for another holder, and releases the lock
+ * afterward.</li>
  * <li>{@code LeaseElection} acquires, keeps and releases it. The heartbeat acquires the
  * locks that are kept between runs. A call normally acquires a per-run lock itself, and
  * releases it with its outcome or right afterward.</li>
@@ -28,6 +36,52 @@
  * further run on the same thread. A run's outcome is stored before its lock is
  * released.</li>
  * </ul>
+ * <p>
+ * A lock is either <em>kept</em> between runs, or acquired <em>per run</em>. Both kinds
+ * use the same session, rows and fencing check.
+ * <table>
+ * <caption>Kept and per-run locks</caption>
+ * <tr>
+ * <th scope="col">Aspect</th>
+ * <th scope="col">Kept lock</th>
+ * <th scope="col">Per-run lock</th>
+ * </tr>
+ * <tr>
+ * <th scope="row">Declaration</th>
+ * <td>{@code keepLock = true}, which is the default</td>
+ * <td>{@code keepLock = false}, or a computed name</td>
+ * </tr>
+ * <tr>
+ * <th scope="row">Who acquires it</th>
+ * <td>The heartbeat, in {@code LeaseElection.elect}</td>
+ * <td>Normally the calling thread, through {@code PerRunLockAcquirer}</td>
+ * </tr>
+ * <tr>
+ * <th scope="row">Which process gets it</th>
+ * <td>Normally the candidate that the cluster prefers</td>
+ * <td>Normally the first whose call finds it free</td>
+ * </tr>
+ * <tr>
+ * <th scope="row">Between runs</th>
+ * <td>The holder keeps it, without a statement for that lock</td>
+ * <td>It is free, unless a scheduled caller or a catch-up is about to use it</td>
+ * </tr>
+ * <tr>
+ * <th scope="row">A call on another process</th>
+ * <td>Is normally skipped</td>
+ * <td>Runs, unless a run is in progress</td>
+ * </tr>
+ * <tr>
+ * <th scope="row">Who releases it</th>
+ * <td>The heartbeat, after the lease has ended</td>
+ * <td>The call, or the heartbeat if the call has not released it</td>
+ * </tr>
+ * <tr>
+ * <th scope="row">Second phase of a shutdown</th>
+ * <td>No call begins a run</td>
+ * <td>An unscheduled call still begins a run</td>
+ * </tr>
+ * </table>
  * <p>
  * A shutdown has three phases. The first refuses scheduled runs and hands over idle
  * locks. The second also refuses other calls, unless their lock is per run. The third
