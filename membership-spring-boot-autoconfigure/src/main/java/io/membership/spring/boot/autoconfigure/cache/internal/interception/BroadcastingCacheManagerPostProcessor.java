@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheDecorator;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheDecoratorFactory;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.EvictionBroadcastingCache;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -58,18 +58,18 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 
 	private final ListedCacheNames cacheNames;
 
-	private final SingletonSupplier<CacheDecorator> decorator;
+	private final SingletonSupplier<CacheDecoratorFactory> decoratorFactory;
 
 	private final CovariantGetCacheInterceptor covariantInterceptor = new CovariantGetCacheInterceptor();
 
 	/**
 	 * Creates a post-processor.
 	 * @param cacheNames the names of the caches whose evictions are broadcast
-	 * @param beans provides the {@link CacheDecorator} bean
+	 * @param beans provides the {@link CacheDecoratorFactory} bean
 	 */
 	public BroadcastingCacheManagerPostProcessor(ListedCacheNames cacheNames, BeanFactory beans) {
 		this.cacheNames = cacheNames;
-		this.decorator = SingletonSupplier.of(() -> beans.getBean(CacheDecorator.class));
+		this.decoratorFactory = SingletonSupplier.of(() -> beans.getBean(CacheDecoratorFactory.class));
 		this.advisor = new DefaultPointcutAdvisor(new CacheAccessPointcut(this), (MethodInterceptor) this::intercept);
 	}
 
@@ -114,11 +114,11 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 			return (invocation.getArguments()[0] instanceof String name && result instanceof Cache cache)
 					? decorate(manager, name, cache, null) : result;
 		}
-		CacheDecorator caches = this.decorator.obtain();
+		CacheDecoratorFactory decorators = this.decoratorFactory.obtain();
 		Map<String, Cache> used = new TreeMap<>();
-		caches.known()
+		decorators.states()
 			.byName()
-			.forEach((name, cache) -> cache.handedOut().of(manager).forEach((each) -> used.put(name, each)));
+			.forEach((name, cache) -> cache.backingCaches().of(manager).forEach((each) -> used.put(name, each)));
 		List<String> others = manager.getCacheNames()
 			.stream()
 			.filter((name) -> this.cacheNames.matches(name) && !used.containsKey(name))
@@ -127,7 +127,7 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 		for (String name : others) {
 			Optional.ofNullable(manager.getCache(name)).ifPresent((cache) -> used.put(name, cache));
 		}
-		used.forEach((name, cache) -> caches.decorate(manager, cache).clear());
+		used.forEach((name, cache) -> decorators.decorate(manager, cache).clear());
 		return result;
 	}
 
@@ -140,7 +140,7 @@ public final class BroadcastingCacheManagerPostProcessor extends AbstractAdvisin
 		if (cache == null || !(this.cacheNames.matches(requestedName) || this.cacheNames.matches(cache.getName()))) {
 			return cache;
 		}
-		return this.decorator.obtain().handOut(manager, requestedName, cache, operation);
+		return this.decoratorFactory.obtain().handOut(manager, requestedName, cache, operation);
 	}
 
 	/**

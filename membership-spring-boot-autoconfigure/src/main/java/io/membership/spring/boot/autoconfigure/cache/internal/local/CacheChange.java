@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.lang.ref.WeakReference;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;

@@ -84,7 +84,7 @@ class ClusteredCacheRegistryTests {
 		Cache second = new ConcurrentMapCache("prices");
 		SimpleCacheManager manager = managerOf(first);
 		this.instance.addBean("replacing", manager);
-		this.instance.decorator.handOut(manager, "prices", first, null);
+		this.instance.decoratorFactory.handOut(manager, "prices", first, null);
 		manager.setCaches(List.of(second));
 		manager.initializeCaches();
 		assertThat(found("prices")).containsExactly(first, second);
@@ -100,7 +100,7 @@ class ClusteredCacheRegistryTests {
 		};
 		this.instance.addBean("renaming", renaming);
 		Cache north = renaming.getCache("north");
-		this.instance.decorator.handOut(renaming, "north", north, null);
+		this.instance.decoratorFactory.handOut(renaming, "north", north, null);
 		Cache other = this.instance.manager.getCache("tenant-north");
 		assertThat(found("tenant-north")).containsExactly(other, north);
 	}
@@ -108,7 +108,7 @@ class ClusteredCacheRegistryTests {
 	@Test
 	void decoratedCacheIsFoundAsItsTargetWithTheManagerThatItsReadersName() {
 		Cache target = new ConcurrentMapCache("prices");
-		this.instance.addBean("proxy", managerOf(this.instance.decorator.decorate("scoped target", target)));
+		this.instance.addBean("proxy", managerOf(this.instance.decoratorFactory.decorate("scoped target", target)));
 		assertThat(this.registry.find("prices"))
 			.containsExactly(new ClusteredCacheRegistry.ManagedCaches("scoped target", List.of(target)));
 	}
@@ -117,7 +117,8 @@ class ClusteredCacheRegistryTests {
 	void cachesOfAllManagersBehindAScopedProxyAreFound() {
 		List<Cache> tenants = List.of(new ConcurrentMapCache("prices"), new ConcurrentMapCache("prices"));
 		List<SimpleCacheManager> managers = tenants.stream().map(ClusteredCacheRegistryTests::managerOf).toList();
-		managers.forEach((each) -> this.instance.decorator.handOut(each, "prices", each.getCache("prices"), null));
+		managers
+			.forEach((each) -> this.instance.decoratorFactory.handOut(each, "prices", each.getCache("prices"), null));
 		ProxyFactory scoped = new ProxyFactory(managers.get(0));
 		scoped.addInterface(ScopedObject.class);
 		this.instance.addBean("scoped", scoped.getProxy());

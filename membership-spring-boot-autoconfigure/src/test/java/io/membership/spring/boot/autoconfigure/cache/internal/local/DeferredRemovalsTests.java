@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.stream.IntStream;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.Step;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 

@@ -78,7 +78,7 @@ final class RacingInstance {
 
 	private final Reader reader;
 
-	private final CacheDecorator decorator;
+	private final CacheDecoratorFactory decoratorFactory;
 
 	private final EvictionApplier applier;
 
@@ -88,11 +88,11 @@ final class RacingInstance {
 		MANAGER.initializeCaches();
 		this.reader = reader;
 		CacheMeters meters = new CacheMeters(BEANS);
-		this.decorator = TestDecorators.create((name, key) -> {
-		}, new NonBlockingCacheEvictor((delay) -> (task) -> {
+		this.decoratorFactory = TestDecorators.create((name, key) -> {
+		}, new RemovalExecutor((delay) -> (task) -> {
 		}, new ClusterEventTracing(BEANS), meters), new RecentEvictions(() -> 0), meters, CONTEXT);
-		this.applier = new EvictionApplier(new ClusteredCacheRegistry(CONTEXT, this.decorator), this.decorator.known(),
-				this.decorator.local(), meters);
+		this.applier = new EvictionApplier(new ClusteredCacheRegistry(CONTEXT, this.decoratorFactory),
+				this.decoratorFactory.states(), this.decoratorFactory.localEvictor(), meters);
 		// The first load of a cache takes other paths than all later ones
 		for (String name : List.of(PRICES, OFFERS)) {
 			read(name, "warm", () -> load("warm"));
@@ -103,11 +103,11 @@ final class RacingInstance {
 	void race(Race.Action... threads) {
 		try {
 			Race.run(threads);
-			Race.await(() -> !this.decorator.evictor().hasDeferred(), () -> "A removal stays deferred");
+			Race.await(() -> !this.decoratorFactory.removalExecutor().hasDeferred(), () -> "A removal stays deferred");
 			List.of(PRICES, OFFERS).forEach(this::checkSettled);
 		}
 		finally {
-			this.decorator.destroy();
+			this.decoratorFactory.destroy();
 		}
 	}
 
@@ -115,7 +115,7 @@ final class RacingInstance {
 		Value cached = target(name).get(KEY, Value.class);
 		Race.check(cached == null || cached.equals(load(KEY)),
 				() -> "The cache " + name + " keeps " + cached + " instead of " + load(KEY));
-		ClusteredCache state = this.decorator.known().cache(name);
+		CacheState state = this.decoratorFactory.states().cache(name);
 		Race.check(
 				!state.loads().isRunningLoader() && !state.loads().isSuspended()
 						&& isEmpty(state.uncachedLoads(), "running") && isEmpty(state.uncachedLoads(), "futures"),
@@ -131,7 +131,7 @@ final class RacingInstance {
 	}
 
 	private Cache cache(String name, @Nullable CacheOperation operation) {
-		return this.decorator.handOut(MANAGER, name, target(name), operation);
+		return this.decoratorFactory.handOut(MANAGER, name, target(name), operation);
 	}
 
 	Value load(String key) {

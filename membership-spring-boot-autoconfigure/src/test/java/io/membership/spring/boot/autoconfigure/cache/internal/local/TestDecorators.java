@@ -12,18 +12,19 @@ public final class TestDecorators {
 	}
 
 	/** Creates a decorator whose timer never fires. */
-	public static CacheDecorator create(EvictionSink sink, NonBlockingCacheEvictor evictor, RecentEvictions recent,
-			CacheMeters meters, ConfigurableApplicationContext context) {
-		return create(sink, evictor, recent, meters, context, (delay, task) -> {
+	public static CacheDecoratorFactory create(EvictionSink sink, RemovalExecutor removalExecutor,
+			RecentEvictions recent, CacheMeters meters, ConfigurableApplicationContext context) {
+		return create(sink, removalExecutor, recent, meters, context, (delay, task) -> {
 		});
 	}
 
-	public static CacheDecorator create(EvictionSink sink, NonBlockingCacheEvictor evictor, RecentEvictions recent,
-			CacheMeters meters, ConfigurableApplicationContext context, BiConsumer<Duration, Runnable> scheduler) {
+	public static CacheDecoratorFactory create(EvictionSink sink, RemovalExecutor removalExecutor,
+			RecentEvictions recent, CacheMeters meters, ConfigurableApplicationContext context,
+			BiConsumer<Duration, Runnable> scheduler) {
 		CacheWarmUp warmUp = new CacheWarmUp(context);
-		KnownCaches known = new KnownCaches(recent, warmUp);
-		return new CacheDecorator(known, warmUp, evictor, new LocalEvictions(known, evictor),
-				new CacheEvictionCoordinator(sink, scheduler), meters);
+		CacheStates states = new CacheStates(recent, warmUp);
+		return new CacheDecoratorFactory(states, warmUp, removalExecutor, new LocalEvictor(states, removalExecutor),
+				new BroadcastScheduler(sink, scheduler), meters);
 	}
 
 }

@@ -135,7 +135,7 @@ class EvictionInvariantTests {
 				super.put(key, value);
 			}
 		};
-		receiver.decorator.decorate("manager", target)
+		receiver.decoratorFactory.decorate("manager", target)
 			.forOperation(new CacheableOperation.Builder().build())
 			.put(1, "old");
 		assertThat(target.getNativeCache()).isEmpty();
@@ -145,7 +145,7 @@ class EvictionInvariantTests {
 	@ValueSource(
 			strings = { "get", "getWithType", "getWithLoader", "retrieve", "retrieveWithLoader", "put", "putIfAbsent" })
 	void classesInAKeyAreKnownBeforeThatKeyIsLoadedOrStored(String method) {
-		CacheKeyTypes types = this.instance.decorator.known().cache("prices").keyTypes();
+		CacheKeyTypes types = this.instance.decoratorFactory.states().cache("prices").keyTypes();
 		List<@Nullable Object> decodedAtEachAccess = new ArrayList<>();
 		Cache target = (Cache) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Cache.class },
 				(proxy, call, arguments) -> {
@@ -155,7 +155,7 @@ class EvictionInvariantTests {
 					return call.getName().equals("getName") ? "prices"
 							: call.getName().equals("retrieve") ? new CompletableFuture<>() : null;
 				});
-		Cache cache = this.instance.decorator.decorate("manager", target);
+		Cache cache = this.instance.decoratorFactory.decorate("manager", target);
 		switch (method) {
 			case "get" -> cache.get(TEA);
 			case "getWithType" -> cache.get(TEA, String.class);

@@ -132,7 +132,7 @@ class EvictionLimitTests {
 		String prefix = "tenant-" + "n".repeat(length);
 		IntStream.range(0, 1100).forEach((i) -> this.source.evict(prefix + i, 1));
 		this.instance.receive(this.source.request(1, 1100));
-		assertThat(this.instance.decorator.known().byName().size()).isEqualTo((length == 1) ? 1024 : 2);
+		assertThat(this.instance.decoratorFactory.states().byName().size()).isEqualTo((length == 1) ? 1024 : 2);
 		this.instance.cache(prefix + 1099).put(1, "old");
 		assertThat(this.instance.entries(prefix + 1099)).isEmpty();
 	}

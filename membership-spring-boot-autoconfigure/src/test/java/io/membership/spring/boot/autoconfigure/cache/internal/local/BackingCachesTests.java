@@ -17,10 +17,10 @@ import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Tests for {@link HandedOutCaches}. */
-class HandedOutCachesTests {
+/** Tests for {@link BackingCaches}. */
+class BackingCachesTests {
 
-	private final HandedOutCaches caches = new HandedOutCaches();
+	private final BackingCaches caches = new BackingCaches();
 
 	private final ChoosingManager manager = new ChoosingManager();
 

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.Step;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.Step;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -37,16 +37,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
-/** Tests for {@link NonBlockingCacheEvictor}. */
+/** Tests for {@link RemovalExecutor}. */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class NonBlockingCacheEvictorTests {
+class RemovalExecutorTests {
 
 	private final MeterRegistry meters = new SimpleMeterRegistry();
 
 	private final List<Runnable> watchdogTasks = new CopyOnWriteArrayList<>();
 
-	private final NonBlockingCacheEvictor evictor = createEvictor();
+	private final RemovalExecutor removalExecutor = createRemovalExecutor();
 
 	private final CompletableFuture<Boolean> loadsEnd = new CompletableFuture<>();
 
@@ -58,13 +58,13 @@ class NonBlockingCacheEvictorTests {
 	@AfterEach
 	void close() {
 		this.loadsEnd.complete(true);
-		this.evictor.close();
+		this.removalExecutor.close();
 	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void eachStepIsPreparedJustBeforeItsRemoval(boolean mayBlock) {
-		this.evictor.close();
+		this.removalExecutor.close();
 		evict(Stream.of(1, 2)
 			.map((key) -> new Step(() -> this.calls.add("prepare " + key), target("prices", key), mayBlock, null,
 					(entries) -> this.calls.add("remove " + entries.key())))
@@ -85,9 +85,8 @@ class NonBlockingCacheEvictorTests {
 	void blockedRemovalIsGivenUpAndAnotherCacheIsEvictedAtOnce() {
 		evict(List.of(blocked("prices", 1), step(target("offers", 1), true, this::note)));
 		assertThat(this.calls).contains("offers/1");
-		assertThat(
-				Stream.of(target("prices", 1), target("prices", 3), target("offers", 1)).map(this.evictor::isDeferred))
-			.containsExactly(true, false, false);
+		assertThat(Stream.of(target("prices", 1), target("prices", 3), target("offers", 1))
+			.map(this.removalExecutor::isDeferred)).containsExactly(true, false, false);
 	}
 
 	/** A thread that waits for a socket also counts as runnable. */
@@ -98,7 +97,7 @@ class NonBlockingCacheEvictorTests {
 				Thread.onSpinWait();
 			}
 		})));
-		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
+		assertThat(this.removalExecutor.isDeferred(target("prices", 1))).isTrue();
 	}
 
 	@Test
@@ -109,7 +108,7 @@ class NonBlockingCacheEvictorTests {
 		Step first = new Step(() -> preparing.complete(Thread.currentThread()), target("prices", 1), true, null,
 				(entries) -> this.loadsEnd.join());
 		evict(List.of(first, step(target("offers", 1), true, (entries) -> {
-			this.calls.add("prices/1 is a miss: " + this.evictor.isDeferred(target("prices", 1)));
+			this.calls.add("prices/1 is a miss: " + this.removalExecutor.isDeferred(target("prices", 1)));
 			evictingOther.complete(Thread.currentThread());
 		})));
 		assertThat(evictingOther).isCompletedWithValue(preparing.join());
@@ -135,18 +134,18 @@ class NonBlockingCacheEvictorTests {
 			}
 		})).toList());
 		assertThat(IntStream.range(0, 10_000).boxed())
-			.allMatch((key) -> this.evictor.isDeferred(target("cache" + key % 4, key))
+			.allMatch((key) -> this.removalExecutor.isDeferred(target("cache" + key % 4, key))
 					|| removedBeforeTheReturn.contains(key));
-		assertThat(this.evictor.hasDeferred()).isTrue();
+		assertThat(this.removalExecutor.hasDeferred()).isTrue();
 	}
 
 	@Test
 	void hangingLoaderDoesNotKeepOtherKeysOfItsCacheMisses() {
 		this.loading.add("prices");
 		evict(List.of(blocked("prices", 1), step(target("prices", 2), true, this::note)));
-		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.isDeferred(target("prices", 2)));
+		await().pollDelay(Duration.ZERO).until(() -> !this.removalExecutor.isDeferred(target("prices", 2)));
 		assertThat(this.calls).contains("prices/2");
-		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
+		assertThat(this.removalExecutor.isDeferred(target("prices", 1))).isTrue();
 	}
 
 	@Test
@@ -168,7 +167,7 @@ class NonBlockingCacheEvictorTests {
 		});
 		// A preparation has no time limit, so the third step is still waiting
 		Step second = new Step(() -> {
-			this.evictor.close();
+			this.removalExecutor.close();
 			this.loadsEnd.complete(true);
 			await().pollDelay(Duration.ZERO).until(() -> !firstThread.join().isAlive());
 			this.calls.add("second");
@@ -181,9 +180,9 @@ class NonBlockingCacheEvictorTests {
 	@Test
 	void overdueClearCoversEachKeyUntilItEnds() {
 		evict(List.of(blocked("prices", null)));
-		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
+		assertThat(this.removalExecutor.isDeferred(target("prices", 1))).isTrue();
 		endLoads();
-		assertThat(this.evictor.isDeferred(target("prices", 1))).isFalse();
+		assertThat(this.removalExecutor.isDeferred(target("prices", 1))).isFalse();
 	}
 
 	@Test
@@ -199,10 +198,10 @@ class NonBlockingCacheEvictorTests {
 
 	@Test
 	void entryCanBeEvictedAgainAfterItsRemoval() {
-		this.evictor.close();
+		this.removalExecutor.close();
 		List.of(1, 1).forEach((key) -> evict(List.of(step(target("prices", key), true, this::note))));
 		assertThat(this.calls).containsExactly("prices/1", "prices/1");
-		assertThat(this.evictor.hasDeferred()).isFalse();
+		assertThat(this.removalExecutor.hasDeferred()).isFalse();
 	}
 
 	@Test
@@ -211,9 +210,10 @@ class NonBlockingCacheEvictorTests {
 		String longKey = "x".repeat(60_000);
 		int fitting = DeferredRemovals.MAX_BYTES / (2 * longKey.length()) - 1;
 		evict(IntStream.range(0, fitting).mapToObj((key) -> blocked("prices", key + longKey)).toList());
-		assertThat(this.evictor.isDeferred(target("prices", "other"))).isFalse();
+		assertThat(this.removalExecutor.isDeferred(target("prices", "other"))).isFalse();
 		evict(IntStream.range(1, 10).mapToObj((key) -> blocked("prices", -key + longKey)).toList());
-		assertThat(Stream.of("prices", "offers").map((cache) -> this.evictor.isDeferred(target(cache, "other"))))
+		assertThat(
+				Stream.of("prices", "offers").map((cache) -> this.removalExecutor.isDeferred(target(cache, "other"))))
 			.containsExactly(true, false);
 		endLoads();
 		assertThat(this.calls).containsOnlyOnce("prices/null");
@@ -228,7 +228,7 @@ class NonBlockingCacheEvictorTests {
 		ClusterEventTracing tracing = mock(ClusterEventTracing.class, (call) -> {
 			throw new OutOfMemoryError("unable to create native thread");
 		});
-		new NonBlockingCacheEvictor((delay) -> Runnable::run, tracing, new CacheMeters(new StaticListableBeanFactory()))
+		new RemovalExecutor((delay) -> Runnable::run, tracing, new CacheMeters(new StaticListableBeanFactory()))
 			.evictInOrder(List.of(step(target("prices", 1), true, this::note)), (cache) -> false);
 		assertThat(this.calls).containsExactly("prices/1");
 	}
@@ -238,7 +238,7 @@ class NonBlockingCacheEvictorTests {
 		Thread.currentThread().interrupt();
 		evict(List.of(blocked("prices", 1)));
 		assertThat(Thread.interrupted()).isTrue();
-		assertThat(this.evictor.isDeferred(target("prices", 1))).isTrue();
+		assertThat(this.removalExecutor.isDeferred(target("prices", 1))).isTrue();
 	}
 
 	@Test
@@ -292,18 +292,18 @@ class NonBlockingCacheEvictorTests {
 
 	@Test
 	void failureAfterTheShutdownIsNotReported(CapturedOutput output) {
-		this.evictor.close();
-		this.evictor.reportFailure(target("destroyed", 1), new IllegalStateException());
+		this.removalExecutor.close();
+		this.removalExecutor.reportFailure(target("destroyed", 1), new IllegalStateException());
 		assertThat(output).doesNotContain("cache=destroyed");
 	}
 
 	private void evict(List<Step> steps) {
-		this.evictor.evictInOrder(steps, this.loading::contains);
+		this.removalExecutor.evictInOrder(steps, this.loading::contains);
 	}
 
 	private void endLoads() {
 		this.loadsEnd.complete(true);
-		await().pollDelay(Duration.ZERO).until(() -> !this.evictor.hasDeferred());
+		await().pollDelay(Duration.ZERO).until(() -> !this.removalExecutor.hasDeferred());
 	}
 
 	private Step blocked(String cache, @Nullable Object key) {
@@ -326,11 +326,11 @@ class NonBlockingCacheEvictorTests {
 		return new EvictionTarget("manager", cache, key);
 	}
 
-	private NonBlockingCacheEvictor createEvictor() {
+	private RemovalExecutor createRemovalExecutor() {
 		CounterDefinition.MicrometerSink sink = new CounterDefinition.MicrometerSink();
 		sink.bindTo(this.meters);
 		StaticListableBeanFactory beans = new StaticListableBeanFactory(Map.of("sink", sink));
-		return new NonBlockingCacheEvictor((delay) -> this.watchdogTasks::add, new ClusterEventTracing(beans),
+		return new RemovalExecutor((delay) -> this.watchdogTasks::add, new ClusterEventTracing(beans),
 				new CacheMeters(beans));
 	}
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.key.CacheKeyCodec;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
 import io.membership.support.BoundedMap;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * sent after 300 to 400 ms, before any later eviction of their thread, and when the
  * application stops. Thread-safe.
  */
-public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
+public final class BroadcastScheduler extends BeforeOrAfterNodeLifecycle {
 
 	private static final Duration TICK = Duration.ofMillis(100);
 
@@ -36,7 +36,7 @@ public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
 	private static final int MAX_REMEMBERED_TARGETS = 4096;
 
 	private final LogThrottle.OncePerKey<String> unsupportedKeyWarning = LogThrottle
-		.oncePerKey(LoggerFactory.getLogger(CacheEvictionCoordinator.class));
+		.oncePerKey(LoggerFactory.getLogger(BroadcastScheduler.class));
 
 	private final EvictionSink sink;
 
@@ -49,7 +49,7 @@ public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
 
 	private volatile boolean hasStopped;
 
-	public CacheEvictionCoordinator(EvictionSink sink, BiConsumer<Duration, Runnable> scheduler) {
+	public BroadcastScheduler(EvictionSink sink, BiConsumer<Duration, Runnable> scheduler) {
 		super(ShutdownOrder.FLUSH_PHASE + 1);
 		this.sink = sink;
 		this.scheduler = scheduler;
@@ -120,7 +120,7 @@ public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
 	/** The waiting evictions of one transaction, which this thread runs. */
 	final class Batch {
 
-		private final Set<Batch> all = CacheEvictionCoordinator.this.waiting;
+		private final Set<Batch> all = BroadcastScheduler.this.waiting;
 
 		private final Thread thread = Thread.currentThread();
 
@@ -150,7 +150,7 @@ public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
 				this.unsent.add(change);
 				this.all.add(this);
 			}
-			if (CacheEvictionCoordinator.this.hasStopped) {
+			if (BroadcastScheduler.this.hasStopped) {
 				sendEarly();
 			}
 			scheduleTick();
@@ -173,7 +173,7 @@ public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
 				this.sending = taken;
 				this.ticks = 0;
 			}
-			taken.forEach(CacheEvictionCoordinator.this::send);
+			taken.forEach(BroadcastScheduler.this::send);
 			synchronized (this.all) {
 				this.sending = (this.sending == taken) ? List.of() : this.sending;
 				if (this.sending.isEmpty() && this.unsent.isEmpty()) {
@@ -189,7 +189,7 @@ public final class CacheEvictionCoordinator extends BeforeOrAfterNodeLifecycle {
 					.takeWhile((earlier) -> !equals(earlier))
 					.forEach(Batch::sendEarly);
 				reset();
-				changes.forEach(CacheEvictionCoordinator.this::send);
+				changes.forEach(BroadcastScheduler.this::send);
 			}
 		}
 

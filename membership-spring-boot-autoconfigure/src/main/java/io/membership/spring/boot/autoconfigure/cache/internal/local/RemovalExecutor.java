@@ -34,9 +34,9 @@ import org.springframework.util.ClassUtils;
  * waits a limited time in total. A failing eviction does not affect other evictions.
  * Thread-safe.
  */
-public final class NonBlockingCacheEvictor {
+public final class RemovalExecutor {
 
-	private static final Logger logger = LoggerFactory.getLogger(NonBlockingCacheEvictor.class);
+	private static final Logger logger = LoggerFactory.getLogger(RemovalExecutor.class);
 
 	/** The interval at which the caller checks whether the other thread is blocked. */
 	private static final long SAMPLE_MILLIS = 10;
@@ -61,10 +61,10 @@ public final class NonBlockingCacheEvictor {
 	private final LogThrottle.PerKey failureErrors = LogThrottle.perKey(logger);
 
 	/**
-	 * Creates an evictor, which starts threads on demand.
+	 * Creates an executor, which starts threads on demand.
 	 * @param delayedExecutor returns an executor that runs tasks after the given delay
 	 */
-	public NonBlockingCacheEvictor(Function<Duration, Executor> delayedExecutor, ClusterEventTracing tracing,
+	public RemovalExecutor(Function<Duration, Executor> delayedExecutor, ClusterEventTracing tracing,
 			CacheMeters meters) {
 		this.meters = meters;
 		// A transaction may still commit after this executor has shut down. The rejection
@@ -201,8 +201,8 @@ public final class NonBlockingCacheEvictor {
 
 		void runOnAnotherThread() {
 			try {
-				Runnable traced = NonBlockingCacheEvictor.this.tracing.propagateContext(this::runSteps);
-				NonBlockingCacheEvictor.this.executor.execute(() -> runAndSignal(traced));
+				Runnable traced = RemovalExecutor.this.tracing.propagateContext(this::runSteps);
+				RemovalExecutor.this.executor.execute(() -> runAndSignal(traced));
 			}
 			catch (OutOfMemoryError ex) {
 				// No thread can be created, so evict on the calling thread
@@ -210,7 +210,7 @@ public final class NonBlockingCacheEvictor {
 			}
 			Step blocked = await();
 			if (blocked != null) {
-				NonBlockingCacheEvictor.this.deferred.add(blocked);
+				RemovalExecutor.this.deferred.add(blocked);
 			}
 			Error failure = this.error;
 			if (failure != null) {
@@ -235,7 +235,7 @@ public final class NonBlockingCacheEvictor {
 			for (Step step = nextStep(); step != null; step = nextStep()) {
 				step.preparation().run();
 				if (this.isDeferred.test(step)) {
-					NonBlockingCacheEvictor.this.deferred.add(step);
+					RemovalExecutor.this.deferred.add(step);
 				}
 				else {
 					beginRemoval(step);

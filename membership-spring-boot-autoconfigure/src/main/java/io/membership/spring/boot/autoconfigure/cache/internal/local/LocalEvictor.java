@@ -5,24 +5,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.Step;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.Step;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
 
 /** Removes entries from this instance's caches, and sends nothing. Thread-safe. */
-public final class LocalEvictions {
+public final class LocalEvictor {
 
 	private final ThreadLocal<Boolean> broadcastSuppressed = new ThreadLocal<>();
 
-	private final KnownCaches known;
+	private final CacheStates states;
 
-	private final NonBlockingCacheEvictor evictor;
+	private final RemovalExecutor removalExecutor;
 
-	public LocalEvictions(KnownCaches known, NonBlockingCacheEvictor evictor) {
-		this.known = known;
-		this.evictor = evictor;
+	public LocalEvictor(CacheStates states, RemovalExecutor removalExecutor) {
+		this.states = states;
+		this.removalExecutor = removalExecutor;
 	}
 
 	/**
@@ -38,7 +38,7 @@ public final class LocalEvictions {
 
 	/** Works like {@link #repeat}, but defers each removal that may block. */
 	void repeatWithoutWaiting(List<CacheChange> changes, boolean isCommitted) {
-		this.evictor.evictInOrder(stepsOf(changes, isCommitted, false), (name) -> true);
+		this.removalExecutor.evictInOrder(stepsOf(changes, isCommitted, false), (name) -> true);
 	}
 
 	private List<Step> stepsOf(List<CacheChange> changes, boolean isCommitted, boolean isReactive) {
@@ -46,7 +46,7 @@ public final class LocalEvictions {
 		changes.forEach((change) -> latest.put(change.asEviction(), change));
 		List<Step> steps = new ArrayList<>();
 		for (CacheChange change : changes) {
-			CacheLoadTracker tracker = this.known.loads(change.entries().cache());
+			CacheLoadTracker tracker = this.states.loads(change.entries().cache());
 			Runnable rejectLoads = () -> tracker.onEviction(change.entries().key(), false);
 			if (isCommitted && change.replacement() != null) {
 				rejectLoads.run();
@@ -67,13 +67,13 @@ public final class LocalEvictions {
 	 * limited time for a loader, so that it does not remove what the caller stores next.
 	 */
 	void evict(Cache cache, EvictionTarget entries) {
-		this.evictor.evictInOrder(List.of(removalOf(List.of(cache), cache, entries, () -> {
-		})), (name) -> entries.key() != null && this.known.loads(name).isRunningLoader());
+		this.removalExecutor.evictInOrder(List.of(removalOf(List.of(cache), cache, entries, () -> {
+		})), (name) -> entries.key() != null && this.states.loads(name).isRunningLoader());
 	}
 
 	/** Runs steps, and does not wait for a cache that is running a loader. */
 	public void evictInOrder(List<Step> steps) {
-		this.evictor.evictInOrder(steps, (name) -> this.known.loads(name).isRunningLoader());
+		this.removalExecutor.evictInOrder(steps, (name) -> this.states.loads(name).isRunningLoader());
 	}
 
 	/**
@@ -83,7 +83,7 @@ public final class LocalEvictions {
 	 * @param preparation runs just before the removal
 	 */
 	public Step removalOf(List<Cache> targets, @Nullable Cache only, EvictionTarget entries, Runnable preparation) {
-		boolean mayBlock = targets.size() != 1 || this.known.cache(entries.cache()).mayBlock(targets.get(0));
+		boolean mayBlock = targets.size() != 1 || this.states.cache(entries.cache()).mayBlock(targets.get(0));
 		return new Step(preparation, entries, mayBlock, only,
 				(affected) -> targets.forEach((cache) -> remove(cache, affected)));
 	}

@@ -11,13 +11,14 @@ import org.springframework.cache.interceptor.CacheOperation;
  * Creates each {@link EvictionBroadcastingCache}. A cache hit creates one, so they share
  * their collaborators through this record.
  */
-public record CacheDecorator(KnownCaches known, CacheWarmUp warmUp, NonBlockingCacheEvictor evictor,
-		LocalEvictions local, CacheEvictionCoordinator coordinator, CacheMeters meters) implements DisposableBean {
+public record CacheDecoratorFactory(CacheStates states, CacheWarmUp warmUp, RemovalExecutor removalExecutor,
+		LocalEvictor localEvictor, BroadcastScheduler broadcastScheduler,
+		CacheMeters meters) implements DisposableBean {
 
 	/** Decorates a manager's cache, unless it is already decorated. */
 	public EvictionBroadcastingCache decorate(Object manager, Cache cache) {
 		return (cache instanceof EvictionBroadcastingCache decorated) ? decorated
-				: new EvictionBroadcastingCache(manager, cache, this, this.known.cache(cache.getName()), null);
+				: new EvictionBroadcastingCache(manager, cache, this, this.states.cache(cache.getName()), null);
 	}
 
 	/**
@@ -30,23 +31,23 @@ public record CacheDecorator(KnownCaches known, CacheWarmUp warmUp, NonBlockingC
 			// The manager delegates to another one, which has remembered the cache
 			return decorated;
 		}
-		ClusteredCache clustered = this.known.cache(cache.getName());
-		if (!clustered.handedOut().contains(manager, cache)) {
-			if (!clustered.handedOut().isRenamed() && !requestedName.equals(cache.getName())) {
+		CacheState state = this.states.cache(cache.getName());
+		if (!state.backingCaches().contains(manager, cache)) {
+			if (!state.backingCaches().isRenamed() && !requestedName.equals(cache.getName())) {
 				this.meters.onRenamed(cache.getName(), requestedName);
 			}
-			clustered.handedOut().add(manager, requestedName, cache);
+			state.backingCaches().add(manager, requestedName, cache);
 		}
-		return new EvictionBroadcastingCache(manager, cache, this, clustered, operation);
+		return new EvictionBroadcastingCache(manager, cache, this, state, operation);
 	}
 
 	public TransactionChanges newTransaction(boolean isReactive) {
-		return new TransactionChanges(this.local, this.coordinator, this.meters, isReactive);
+		return new TransactionChanges(this.localEvictor, this.broadcastScheduler, this.meters, isReactive);
 	}
 
 	@Override
 	public void destroy() {
-		this.evictor.close();
+		this.removalExecutor.close();
 	}
 
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.NonBlockingCacheEvictor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.cache.internal.replication.Eviction;
 import io.membership.spring.boot.autoconfigure.cache.internal.replication.ReceivingInstance;
 import org.junit.jupiter.api.Test;
@@ -25,42 +25,45 @@ import org.springframework.cache.support.NoOpCache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests the rules of a {@link CacheDecorator} and its parts that need no transaction. */
-class CacheDecoratorTests {
+/**
+ * Tests the rules of a {@link CacheDecoratorFactory} and its parts that need no
+ * transaction.
+ */
+class CacheDecoratorFactoryTests {
 
 	private final ReceivingInstance instance = new ReceivingInstance();
 
-	private final CacheDecorator decorator = this.instance.decorator;
+	private final CacheDecoratorFactory decoratorFactory = this.instance.decoratorFactory;
 
 	@Test
 	void warmUpLastsWhileTheRunnersRun() {
-		assertThat(this.decorator.warmUp().isActive()).isFalse();
+		assertThat(this.decoratorFactory.warmUp().isActive()).isFalse();
 		this.instance.beginWarmUp();
-		this.decorator.warmUp()
+		this.decoratorFactory.warmUp()
 			.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.REFUSING_TRAFFIC));
-		assertThat(this.decorator.warmUp().isActive()).isTrue();
-		this.decorator.warmUp()
+		assertThat(this.decoratorFactory.warmUp().isActive()).isTrue();
+		this.decoratorFactory.warmUp()
 			.onApplicationEvent(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
-		assertThat(this.decorator.warmUp().isActive()).isFalse();
+		assertThat(this.decoratorFactory.warmUp().isActive()).isFalse();
 	}
 
 	@Test
 	void closedContextDoesNotWarmUp() {
 		this.instance.context.close();
-		assertThat(this.decorator.warmUp().isActive()).isFalse();
+		assertThat(this.decoratorFactory.warmUp().isActive()).isFalse();
 	}
 
 	@Test
 	void evictionIsNotIgnoredIfAWarmUpHasJustObtainedItsCache() {
 		this.instance.beginWarmUp();
 		this.instance.cache("renamed");
-		assertThat(this.decorator.known().ignore("renamed")).isFalse();
+		assertThat(this.decoratorFactory.states().ignore("renamed")).isFalse();
 	}
 
 	@Test
 	void renamedCacheIsCountedUnderTheRequestedName() {
 		CacheManager renaming = new ConcurrentMapCacheManager();
-		this.decorator.handOut(renaming, "prices", renaming.getCache("prices:north"), null);
+		this.decoratorFactory.handOut(renaming, "prices", renaming.getCache("prices:north"), null);
 		this.instance.applier.apply(Map.of(), List.of(new Eviction(1, "prices:north", 1, "?")),
 				ReceivingInstance.SENDER, Runnable::run);
 		assertThat(Stream.of("membership.cache.evictions", "membership.cache.clears")
@@ -89,17 +92,17 @@ class CacheDecoratorTests {
 	@Test
 	void broadcastStaysSuppressedUntilTheOutermostChangeEnds() {
 		List<Boolean> states = new ArrayList<>();
-		this.decorator.local().runWithoutBroadcast(() -> {
-			this.decorator.local()
-				.runWithoutBroadcast(() -> states.add(this.decorator.local().isBroadcastSuppressed()));
-			states.add(this.decorator.local().isBroadcastSuppressed());
+		this.decoratorFactory.localEvictor().runWithoutBroadcast(() -> {
+			this.decoratorFactory.localEvictor()
+				.runWithoutBroadcast(() -> states.add(this.decoratorFactory.localEvictor().isBroadcastSuppressed()));
+			states.add(this.decoratorFactory.localEvictor().isBroadcastSuppressed());
 		});
-		states.add(this.decorator.local().isBroadcastSuppressed());
+		states.add(this.decoratorFactory.localEvictor().isBroadcastSuppressed());
 		assertThat(states).containsExactly(true, true, false);
 	}
 
 	private boolean mayBlock(Cache... caches) {
-		return this.decorator.local()
+		return this.decoratorFactory.localEvictor()
 			.removalOf(List.of(caches), null, new EvictionTarget("manager", "prices", 1), () -> {
 			})
 			.mayBlock();

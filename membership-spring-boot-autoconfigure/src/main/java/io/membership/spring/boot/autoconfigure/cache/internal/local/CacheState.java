@@ -12,12 +12,12 @@ import org.springframework.cache.Cache;
  * @param isNativeCacheObtained whether the application has obtained the native cache
  * @param hasDeferredPut whether an unknown class has been seen to defer a put
  */
-public record ClusteredCache(CacheLoadTracker loads, CacheKeyTypes keyTypes, HandedOutCaches handedOut,
+public record CacheState(CacheLoadTracker loads, CacheKeyTypes keyTypes, BackingCaches backingCaches,
 		UncachedLoads uncachedLoads, AtomicBoolean isNativeCacheObtained, AtomicBoolean hasDeferredPut) {
 
-	public static ClusteredCache create(RecentEvictions recent) {
+	public static CacheState create(RecentEvictions recent) {
 		CacheLoadTracker loads = new CacheLoadTracker(recent);
-		return new ClusteredCache(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new HandedOutCaches(),
+		return new CacheState(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new BackingCaches(),
 				new UncachedLoads(), new AtomicBoolean(), new AtomicBoolean());
 	}
 

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The clustered caches that this instance has used or evicted from. Thread-safe. */
-public final class KnownCaches {
+public final class CacheStates {
 
 	private static final int IGNORED_HASH_MASK = (1 << 20) - 1;
 
-	private final Map<String, ClusteredCache> caches = new ConcurrentHashMap<>();
+	private final Map<String, CacheState> caches = new ConcurrentHashMap<>();
 
 	/** A bit for each name's hash. A collision only rejects values of a warm-up. */
 	private final BitSet ignoredInWarmUp = new BitSet();
@@ -18,20 +18,20 @@ public final class KnownCaches {
 
 	private final CacheWarmUp warmUp;
 
-	public KnownCaches(RecentEvictions recentEvictions, CacheWarmUp warmUp) {
+	public CacheStates(RecentEvictions recentEvictions, CacheWarmUp warmUp) {
 		this.recentEvictions = recentEvictions;
 		this.warmUp = warmUp;
 	}
 
-	public ClusteredCache cache(String name) {
-		ClusteredCache known = this.caches.get(name);
-		return (known != null) ? known : create(name);
+	public CacheState cache(String name) {
+		CacheState existing = this.caches.get(name);
+		return (existing != null) ? existing : create(name);
 	}
 
-	private ClusteredCache create(String name) {
+	private CacheState create(String name) {
 		synchronized (this.ignoredInWarmUp) {
 			return this.caches.computeIfAbsent(name, (any) -> {
-				ClusteredCache created = ClusteredCache.create(this.recentEvictions);
+				CacheState created = CacheState.create(this.recentEvictions);
 				if (this.ignoredInWarmUp.get(name.hashCode() & IGNORED_HASH_MASK)) {
 					created.loads().invalidateWarmUp();
 				}
@@ -64,7 +64,7 @@ public final class KnownCaches {
 		return this.caches.size() < 1024 && name.length() <= 256 && this.warmUp.isActive();
 	}
 
-	public Map<String, ClusteredCache> byName() {
+	public Map<String, CacheState> byName() {
 		return this.caches;
 	}
 

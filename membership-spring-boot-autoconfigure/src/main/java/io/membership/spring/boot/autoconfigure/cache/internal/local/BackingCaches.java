@@ -19,7 +19,7 @@ import org.springframework.cache.CacheManager;
  * Asking a manager again would not find a cache that it chooses by the caller's context,
  * such as the tenant. Thread-safe.
  */
-public final class HandedOutCaches {
+public final class BackingCaches {
 
 	/**
 	 * A cache is forgotten when its manager removes it, unless only a decorator of the
