@@ -15,11 +15,13 @@ public enum Promise {
 
 	HANGING_RUN_IS_REPORTED(Source.GUARANTEES, "A hanging run is reported as overdue"),
 
-	OUTAGE_SPARES_HEALTHY_HOLDER(Source.GUARANTEES, "A database outage starts no run beside that of a healthy holder."),
+	OUTAGE_SPARES_HEALTHY_HOLDER(Source.GUARANTEES,
+			"After a database outage, no other instance starts a job that a healthy holder is still running."),
 
 	COMMITTED_RUN_IS_NOT_REPEATED(Source.GUARANTEES, "A run that has committed is not repeated."),
 
-	JOB_KEEPS_ITS_RUNS(Source.GUARANTEES, "A job keeps its runs when its method or schedule changes."),
+	JOB_KEEPS_ITS_RUNS(Source.GUARANTEES,
+			"A job keeps its run history, which decides when it is due, when its method or schedule changes."),
 
 	LATEST_TIME_IS_CAUGHT_UP(Source.JOBS, "The latest time is caught up."),
 
