@@ -16,7 +16,7 @@ public enum Promise {
 	HANGING_RUN_IS_REPORTED(Source.GUARANTEES, "A hanging run is reported as overdue"),
 
 	OUTAGE_SPARES_HEALTHY_HOLDER(Source.GUARANTEES,
-			"After a database outage, no other instance starts a job that a healthy holder is still running."),
+			"A database outage does not let another instance start a run while a healthy holder's run is in progress."),
 
 	COMMITTED_RUN_IS_NOT_REPEATED(Source.GUARANTEES, "A run that has committed is not repeated."),
 
@@ -25,7 +25,7 @@ public enum Promise {
 
 	LATEST_TIME_IS_CAUGHT_UP(Source.JOBS, "The latest time is caught up."),
 
-	MISSED_TIMES_ARE_COUNTED(Source.JOBS, "the next run counts it in `missedTriggers`"),
+	MISSED_TIMES_ARE_COUNTED(Source.REFERENCE, "the next run counts it in `missedTriggers`"),
 
 	ONE_INSTANCE_AT_A_TIME(Source.JOBS, "`@Exclusive` runs it on one instance at a time"),
 
@@ -51,7 +51,8 @@ public enum Promise {
 
 	HOLDER_KEEPS_THE_LOCK(Source.JOBS, "By default, the holder keeps the lock between runs"),
 
-	CALL_RUNS_UNLESS_BUSY(Source.JOBS, "The call then runs on any instance unless a run is in progress"),
+	CALL_RUNS_UNLESS_BUSY(Source.JOBS,
+			"A call then runs on the instance that makes it, and is skipped only if a run is in progress"),
 
 	TAKEOVER_TIMES(Source.REFERENCE, "Job takeover times"),
 
