@@ -44,11 +44,11 @@ final class ScenarioRunner {
 			scenario.body().run();
 			return Unit.INSTANCE;
 		});
-		this.configuration = new Configuration(new ExecutionInfo(executor, false, false, MAX_STEPS), reportsOf(scenario),
-				/* iter= */ 1, /* timeout= */ Integer.MAX_VALUE, new POSScheduler(), new ControlledRandomProvider(),
-				/* fullSchedule= */ false, /* exploreMode= */ false,
-				/* noExitWhenBugFound= */ true, /* isReplay= */ false, /* noFray= */ false,
-				/* dummyRun= */ false, NetworkDelegateType.NONE, SystemTimeDelegateType.MOCK,
+		this.configuration = new Configuration(new ExecutionInfo(executor, false, false, MAX_STEPS),
+				reportsOf(scenario), /* iter= */ 1, /* timeout= */ Integer.MAX_VALUE, new POSScheduler(),
+				new ControlledRandomProvider(), /* fullSchedule= */ false,
+				/* exploreMode= */ false, /* noExitWhenBugFound= */ true, /* isReplay= */ false,
+				/* noFray= */ false, /* dummyRun= */ false, NetworkDelegateType.NONE, SystemTimeDelegateType.MOCK,
 				/* virtualTimeDelta= */ 1000, /* ignoreTimedBlock= */ false,
 				/* sleepAsYield= */ false, /* resetClassLoader= */ false,
 				/* redirectStdout= */ false, /* abortThreadExecutionAfterMainExit= */ false,

@@ -82,7 +82,7 @@ final class RacingInstance {
 
 	private final EvictionApplier applier;
 
-	RacingInstance(Provider provider, Reader reader) {
+	RacingInstance(CacheProvider provider, Reader reader) {
 		this.caches = Map.of(PRICES, provider.create(PRICES), OFFERS, provider.create(OFFERS));
 		MANAGER.setCaches(this.caches.values());
 		MANAGER.initializeCaches();
@@ -247,7 +247,7 @@ final class RacingInstance {
 				List.of(new Eviction(1, PRICES, 1, CacheKeyCodec.encode(KEY))), SENDER, Runnable::run);
 	}
 
-	enum Provider {
+	enum CacheProvider {
 
 		MAP, CAFFEINE, ASYNC, TX_AWARE,
 
