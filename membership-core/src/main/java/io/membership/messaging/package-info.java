@@ -21,8 +21,8 @@
  * <li>The topic's {@code TopicInbox} queues the message, and a worker calls the
  * listeners.</li>
  * <li>{@code CreditLedger} then returns <em>credit</em>, which tells the sender how many
- * bytes the receiver has finished. The sender begins no further message of a topic while
- * 1 MiB is unfinished.</li>
+ * bytes the receiver has finished. It does so in batches. The sender begins no further
+ * message of a topic while 1 MiB is unfinished.</li>
  * </ol>
  * <p>
  * A request takes the same path, but has an ID and a deadline in {@code PendingRequests}
@@ -38,11 +38,12 @@
  * <p>
  * The queues between these threads are guarded by monitors. A {@code MemberOutbox} guards
  * its topic queues, a {@code TopicInbox} guards its {@code DeliveryQueue}, and the
- * {@code ReplyBudget} guards all reply queues. The lock order is {@code TopicInbox},
- * {@code ReplyBudget}, and then a {@code ByteBudget}, which counts memory. A
- * {@code MemberOutbox} is also locked before its {@code ByteBudget}. None of these
- * monitors is held while application code runs. None may be held while a task is
- * submitted to the message thread, because a simulated thread runs the task immediately.
+ * {@code ReplyBudget} guards all reply queues. A {@code CreditLedger} guards the credit
+ * that workers add. The lock order is {@code TopicInbox}, {@code ReplyBudget}, and then a
+ * {@code ByteBudget}, which counts memory. A {@code MemberOutbox} is also locked before
+ * its {@code ByteBudget}. None of these monitors is held while application code runs.
+ * None may be held while a task is submitted to the message thread, because a simulated
+ * thread runs the task immediately.
  * <h2>Invariants</h2>
  * <ol>
  * <li>A message is never sent twice. The messages of one sender and topic are delivered

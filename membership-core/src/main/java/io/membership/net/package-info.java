@@ -38,9 +38,10 @@
  * timers and the address book are confined to their loop, so they need no lock.
  * <p>
  * Blocking work runs on other threads, which submit the result to the loop as a task.
- * {@code AddressBook} has three threads for DNS, and {@code SeedNodeDiscovery} queries
- * each source of seeds on its own thread, up to 32 at once. One thread lists the host's
- * addresses for all nodes of the process.
+ * {@code AddressBook} has up to three threads for DNS, and {@code SeedNodeDiscovery}
+ * queries each source of seeds on its own thread, up to 32 at once. A starting node lists
+ * the host's addresses itself, and one thread refreshes these lists for all nodes of the
+ * process.
  * <p>
  * The package has only one monitor, and therefore no lock order. It guards the tasks that
  * a tenant receives before its start. Later tasks pass through a concurrent queue.
@@ -57,7 +58,8 @@
  * caller starts no further query for that name until then. After a failure, the previous
  * result stays in use.</li>
  * <li>A packet or gossip message can be forged, so it only suggests an address. A
- * member's known address changes only to one that DNS has returned.</li>
+ * member's known address changes only to one that DNS has returned. If no address is
+ * known yet, an ACK can set the first one.</li>
  * </ol>
  */
 @NullMarked

@@ -18,8 +18,9 @@
  * <li>{@code LoadBalancerCacheEvictor} evicts the lists that Spring Cloud LoadBalancer
  * has cached. The application's membership listeners run after that, so they see the new
  * state.</li>
- * <li>{@code DiscoveryHeartbeatEventPublisher} then publishes a {@code HeartbeatEvent},
- * on which Gateway and Spring Boot Admin refresh.</li>
+ * <li>{@code DiscoveryHeartbeatEventPublisher} publishes a {@code HeartbeatEvent} after
+ * the eviction, without waiting for the application's listeners. Gateway and Spring Boot
+ * Admin refresh on that event.</li>
  * </ol>
  * <h2>The path of a call</h2>
  * <ol>
@@ -39,10 +40,10 @@
  * </ol>
  * <h2>Threads and locks</h2>
  * <p>
- * Membership events update the index on the node's thread for the library's own
- * listeners, so a slow application listener cannot delay them. Heartbeat events, repeated
- * evictions and health group checks have separate threads. The steps of a call run on the
- * threads of its client.
+ * Membership events update the index on the node's thread for prompt listeners, so a slow
+ * ordinary listener cannot delay them. Heartbeat events, repeated evictions and health
+ * group checks have separate threads. The steps of a call run on the threads of its
+ * client.
  * <p>
  * Readers of the index take no lock, because they read an immutable snapshot. A writer
  * takes the monitor of {@code ServiceIndexUpdater} before that of a {@code ServiceIndex},
@@ -61,7 +62,8 @@
  * <li>All states of a description have the same encoded size, so a change of readiness
  * fits even if the metadata is full.</li>
  * <li>{@code ReachableInstanceFilter} never empties a list. If discovery finds no
- * instance, the filter offers the suspect or unhealthy ones.</li>
+ * instance, the filter offers the suspect ones that are healthy, or else the unhealthy
+ * ones.</li>
  * <li>Each eviction is repeated after 100 ms and after one second, because a load
  * balancer can read the old list before a change and cache it afterward.</li>
  * <li>A {@code Call} ends at most once, although its response can race with a

@@ -23,9 +23,9 @@
  * <li>{@code PerRunLockAcquirer} gets a per-run lock for one call. It decides how long
  * the call waits for the database or for another holder, and releases the lock
  * afterward.</li>
- * <li>{@code LeaseElection} acquires, keeps and releases it. The heartbeat acquires the
- * locks that are kept between runs. A call normally acquires a per-run lock itself, and
- * releases it with its outcome or right afterward.</li>
+ * <li>{@code LeaseElection} acquires, keeps and releases a lock. The heartbeat acquires
+ * the locks that are kept between runs. A call normally acquires a per-run lock itself,
+ * and releases it with its outcome or right afterward.</li>
  * <li>{@code LeaseEndReason} lists why a lease ends. Another process asks for the lock in
  * its session's row: with a <em>request</em> if the cluster prefers it and it has just
  * called a job, or with a <em>claim</em> if it has a job that the holder does not run.
@@ -38,7 +38,7 @@
  * </ul>
  * <p>
  * A lock is either <em>kept</em> between runs, or acquired <em>per run</em>. Both kinds
- * use the same session, rows and fencing check.
+ * use the same session, tables and fencing check.
  * <table>
  * <caption>Kept and per-run locks</caption>
  * <tr>
@@ -64,12 +64,13 @@
  * <tr>
  * <th scope="row">Between runs</th>
  * <td>The holder keeps it, without a statement for that lock</td>
- * <td>It is free, unless a scheduled caller or a catch-up is about to use it</td>
+ * <td>It is free, unless a waiting call, a scheduled caller or a catch-up is about to use
+ * it</td>
  * </tr>
  * <tr>
  * <th scope="row">A call on another process</th>
  * <td>Is normally skipped</td>
- * <td>Runs, unless a run is in progress</td>
+ * <td>Normally runs, if the job is due and no run is in progress</td>
  * </tr>
  * <tr>
  * <th scope="row">Who releases it</th>
@@ -78,14 +79,15 @@
  * </tr>
  * <tr>
  * <th scope="row">Second phase of a shutdown</th>
- * <td>No call begins a run</td>
+ * <td>An unscheduled call is skipped</td>
  * <td>An unscheduled call still begins a run</td>
  * </tr>
  * </table>
  * <p>
  * A shutdown has three phases. The first refuses scheduled runs and hands over idle
  * locks. The second also refuses other calls, unless their lock is per run. The third
- * ends the session.
+ * ends the session. During the first two phases, a scheduled method that calls a job
+ * several times may still finish its series of calls.
  *
  * <h2>Locks</h2>
  * <p>

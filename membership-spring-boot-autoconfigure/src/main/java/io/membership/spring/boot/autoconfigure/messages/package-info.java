@@ -27,8 +27,8 @@
  * {@code DefaultClusterMessages} serializes the request and passes it to the engine. On
  * the receiver, {@code TypedResponder} deserializes it, calls the {@code RequestHandler},
  * and serializes the result. {@code RequestHandlerRegistrar} registers the annotated
- * methods before the node joins, and makes the requests of other members wait until the
- * application context is refreshed.
+ * methods before the application context starts its node, and makes the requests of other
+ * members wait until the application context is refreshed.
  * <h2>Threads and locks</h2>
  * <p>
  * Dispatchers and handlers run on the engine's handler threads, one at a time for each
@@ -46,7 +46,7 @@
  * <h2>Invariants</h2>
  * <ol>
  * <li>A receiver deserializes only the type that it has declared. A message that it
- * cannot read becomes a gap.</li>
+ * cannot read becomes a gap, and such a request fails.</li>
  * <li>A subscriber that throws does not keep a message from the other subscribers.</li>
  * <li>A buffer is bounded in bytes, but always keeps the newest message. A slow browser
  * therefore loses messages instead of delaying the topic.</li>

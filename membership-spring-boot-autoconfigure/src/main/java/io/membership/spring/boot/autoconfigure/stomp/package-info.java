@@ -30,8 +30,8 @@
  * <li>The synchronizer loads an instance's sessions when it first sees that instance, and
  * again after a lost update, a restart or a network partition. It requests them in
  * <em>pages</em>, each of which replaces one range of session IDs, so users do not
- * disappear during a reload. It removes the sessions when their instance leaves or is
- * declared dead.</li>
+ * disappear during a reload after a lost update. It removes the sessions when their
+ * instance leaves, restarts or is declared dead.</li>
  * </ol>
  * <h2>Threads and locks</h2>
  * <p>
@@ -39,9 +39,9 @@
  * handles the message, and receives on a handler thread of the node.
  * <p>
  * Session events arrive on Spring's threads, updates on a handler thread, and membership
- * events on the node's thread for the library's own listeners. A timer repeats unanswered
- * page requests. The monitor of {@code UserReplication} orders the membership events, and
- * is taken before that of {@code RemoteUserSynchronizer}, which guards all changes to
+ * events on the node's thread for prompt listeners. A timer repeats unanswered page
+ * requests. The monitor of {@code UserReplication} orders the membership events, and is
+ * taken before that of {@code RemoteUserSynchronizer}, which guards all changes to
  * {@code RemoteSessions}. The monitor of {@code LocalUserPublisher} guards its copy of
  * the local sessions. The publisher and the synchronizer both send while they hold their
  * monitor, which only queues the message. Queries take none of these monitors.
@@ -50,13 +50,14 @@
  * <li>Delivery never depends on replicated state. {@code LocalResolverPostProcessor}
  * makes Spring resolve user destinations with the local registry.</li>
  * <li>A received message is neither forwarded again nor handled by a controller.</li>
- * <li>Updates and pages are sent under one lock and on one topic, so a page includes
- * exactly the updates that were sent before it.</li>
+ * <li>Updates and pages are sent under one lock and on one topic, so a page reflects
+ * exactly the earlier updates in its range of session IDs.</li>
  * <li>Each run of an instance announces a random <em>epoch</em> in its metadata. Updates
  * and pages with another epoch are ignored, so the sessions of two runs never mix.</li>
  * <li>A closed session leaves the registries of all instances, even if Spring publishes
  * its {@code SessionConnectedEvent} after its {@code SessionDisconnectEvent}.
- * {@code ClosedSessionCleaner} repeats the disconnect event in that case.</li>
+ * {@code ClosedSessionCleaner} then passes the disconnect event to the local registries
+ * again.</li>
  * </ol>
  */
 @NullMarked
