@@ -165,6 +165,7 @@ class ControlledClocksAndWaitsTests {
 
 		Object offend(Thread thread) throws InterruptedException {
 			thread.join();
+			// The test only scans these calls, and never runs them
 			Thread.sleep(1, 1);
 			Thread.sleep(1);
 			return (Function<ZoneId, Object>) LocalTime::now;
