@@ -100,6 +100,22 @@ class TimeoutsAndRetriesTests {
 			.allSatisfy((post) -> assertThat(post.timesReceivedBy(this.survivor)).as("%s", post).isOne()));
 	}
 
+	/** Neither an ejection nor a suspicion hides an instance that only hangs. */
+	@Test
+	@Order(2)
+	void webClientRepeatsAGetOnAnInstanceThatItHasNotTried() throws Exception {
+		ApplicationProcess victim = startHoldingInstance("127.0.0.14");
+		List<Call> gets = Stream
+			.generate(() -> Call.begin(ClientKind.WEB_CLIENT, this.callers.get(ClientKind.WEB_CLIENT), "GET"))
+			.limit(24)
+			.toList();
+		awaitEnd(gets, HANGING);
+		signal(victim, "KILL");
+		assertThat(gets).allMatch((get) -> get.result().equals(this.survivor.host))
+			.extracting((get) -> get.timesReceivedBy(victim))
+			.containsOnly(0L, 1L);
+	}
+
 	@Test
 	@Order(2)
 	void everyGetSucceedsAndNoPostIsRepeatedAfterAKill() throws Exception {
@@ -141,10 +157,7 @@ class TimeoutsAndRetriesTests {
 	 * calls that need a new connection.
 	 */
 	private void assertOnlyGetsAreRepeated(String host, Fault fault) throws Exception {
-		ApplicationProcess victim = ApplicationProcess.startOrders(this.network, host);
-		awaitAnswersOf(this.survivor, victim);
-		victim.send("hold");
-		await().until(() -> !victim.printed("holding").isEmpty());
+		ApplicationProcess victim = startHoldingInstance(host);
 		List<Call> calls = new ArrayList<>();
 		for (ClientKind kind : ClientKind.values()) {
 			calls.addAll(callUntilReceivedBy(victim, kind, "POST"));
@@ -165,6 +178,14 @@ class TimeoutsAndRetriesTests {
 			.filteredOn((post) -> post.timesReceivedBy(victim) + post.timesReceivedBy(this.survivor) > 1)
 			.as("repeated POSTs")
 			.isEmpty();
+	}
+
+	private ApplicationProcess startHoldingInstance(String host) throws IOException {
+		ApplicationProcess instance = ApplicationProcess.startOrders(this.network, host);
+		awaitAnswersOf(this.survivor, instance);
+		instance.send("hold");
+		await().until(() -> !instance.printed("holding").isEmpty());
+		return instance;
 	}
 
 	private List<Call> callUntilReceivedBy(ApplicationProcess victim, ClientKind kind, String method) {

@@ -1,13 +1,12 @@
 package io.membership.clients.recipes;
 
-import java.time.Duration;
-
-import reactor.core.publisher.Mono;
-import reactor.util.retry.Retry;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.webclient.WebClientCustomizer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
+import org.springframework.cloud.client.loadbalancer.reactive.RetryableExchangeFilterFunctionLoadBalancerRetryPolicy;
+import org.springframework.cloud.client.loadbalancer.reactive.RetryableStatusCodeException;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.HttpMethod;
@@ -20,14 +19,20 @@ class WebClientConfiguration {
 	@Bean
 	@LoadBalanced
 	WebClient.Builder loadBalancedWebClient(ObjectProvider<WebClientCustomizer> customizers) {
-		Retry twice = Retry.fixedDelay(2, Duration.ofMillis(100))
-			.filter(WebClientRequestException.class::isInstance)
-			.onRetryExhaustedThrow((retry, last) -> last.failure());
-		WebClient.Builder builder = WebClient.builder()
-			.filter((request, next) -> HttpMethod.GET.equals(request.method())
-					? Mono.defer(() -> next.exchange(request)).retryWhen(twice) : next.exchange(request));
+		WebClient.Builder builder = WebClient.builder();
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		return builder;
+	}
+
+	@Bean
+	LoadBalancerRetryPolicy.Factory retryOnlyGets(LoadBalancerClientFactory clients) {
+		return (service) -> new RetryableExchangeFilterFunctionLoadBalancerRetryPolicy(clients.getProperties(service)) {
+			@Override
+			public boolean retryableException(Throwable ex) {
+				return (ex instanceof WebClientRequestException failure) ? HttpMethod.GET.equals(failure.getMethod())
+						: ex instanceof RetryableStatusCodeException;
+			}
+		};
 	}
 
 }
