@@ -37,6 +37,8 @@
  * to {@code PassiveHealthCheck}. After a connection failure, the latter has the member
  * probed, and ejects the instance in {@code EjectedInstanceTracker}. If outlier detection
  * is on, an {@code OutlierDetector} judges the other successes and failures.</li>
+ * <li>With {@code membership.discovery.safe-retries}, {@code RetryRule} decides whether
+ * the client may repeat a failed attempt.</li>
  * </ol>
  * <h2>Threads and locks</h2>
  * <p>

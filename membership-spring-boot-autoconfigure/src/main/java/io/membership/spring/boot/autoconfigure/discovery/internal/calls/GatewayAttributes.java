@@ -1,6 +1,8 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.calls;
 
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 
@@ -16,6 +18,8 @@ public final class GatewayAttributes {
 
 	private static final String WEB_MVC_ATTRIBUTES = "GatewayServerMvc.gatewayAttributes";
 
+	private static final String WEB_MVC_ROUTE = "GatewayServerMvc.gatewayRouteId";
+
 	private GatewayAttributes() {
 	}
 
@@ -27,6 +31,18 @@ public final class GatewayAttributes {
 				? (Map<String, Object>) shared : ofWebFlux(context);
 	}
 
+	/**
+	 * Returns a value that is equal for all attempts of a gateway's request, and differs
+	 * after the gateway has forwarded that request to another route.
+	 */
+	public static Object targetOf(@Nullable Object context) {
+		RequestData request = requestOf(context);
+		Map<String, Object> attributes = ofRequest(context);
+		return (request != null && attributes != null)
+				? Arrays.asList(request.getUrl(), attributes.get(WEB_FLUX_ROUTE), attributes.get(WEB_MVC_ROUTE))
+				: List.of();
+	}
+
 	static @Nullable Map<String, Object> ofWebFlux(@Nullable Object context) {
 		Map<String, Object> attributes = ofRequest(context);
 		// A WebClient request may have a read-only copy of the gateway's attributes
@@ -34,8 +50,12 @@ public final class GatewayAttributes {
 	}
 
 	private static @Nullable Map<String, Object> ofRequest(@Nullable Object context) {
-		RequestData request = (context instanceof RequestDataContext data) ? data.getClientRequest() : null;
+		RequestData request = requestOf(context);
 		return (request != null) ? request.getAttributes() : null;
+	}
+
+	private static @Nullable RequestData requestOf(@Nullable Object context) {
+		return (context instanceof RequestDataContext data) ? data.getClientRequest() : null;
 	}
 
 }
