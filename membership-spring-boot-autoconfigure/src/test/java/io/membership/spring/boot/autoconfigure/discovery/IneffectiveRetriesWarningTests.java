@@ -60,6 +60,12 @@ class IneffectiveRetriesWarningTests {
 	}
 
 	@Test
+	void doesNotRecommendThePropertyThatRepeatsPosts(CapturedOutput output) {
+		check("retry.max-retries-on-next-service-instance=2");
+		assertThat(output).contains(WARNING, "docs/retries.md").doesNotContain("retry.enabled=true");
+	}
+
+	@Test
 	void doesNotWarnWithSpringRetry(CapturedOutput output) {
 		this.runner.withClassLoader(new FilteredClassLoader(WEB_CLIENT))
 			.run((context) -> assertThat(context).hasSingleBean(RetryLoadBalancerInterceptor.class));

@@ -40,7 +40,10 @@ class LoadBalancerAotTests {
 	void generatedSourcesCompile(@TempDir Path directory) throws IOException {
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 		context.register(Application.class);
-		TestPropertyValues.of("spring.cloud.loadbalancer.eager-load.clients=orders").applyTo(context);
+		TestPropertyValues
+			.of("spring.cloud.loadbalancer.eager-load.clients=orders", "membership.discovery.safe-retries=true",
+					"spring.cloud.loadbalancer.retry.enabled=true")
+			.applyTo(context);
 		Settings settings = Settings.builder()
 			.sourceOutput(directory)
 			.resourceOutput(directory)

@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.retry;
 
+import java.util.List;
+
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -14,17 +16,18 @@ final class OwnRetryPolicyCheck implements BeanFactoryPostProcessor {
 
 	private final Class<?> type;
 
-	private final String libraryBean;
+	private final Class<?> libraryType;
 
-	OwnRetryPolicyCheck(Class<?> type, String libraryBean) {
+	OwnRetryPolicyCheck(Class<?> type, Class<?> libraryType) {
 		this.type = type;
-		this.libraryBean = libraryBean;
+		this.libraryType = libraryType;
 	}
 
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+		List<String> libraryBeans = List.of(beans.getBeanNamesForType(this.libraryType, true, false));
 		for (String name : beans.getBeanNamesForType(this.type, true, false)) {
-			if (!name.equals(this.libraryBean)) {
+			if (!libraryBeans.contains(name)) {
 				throw new InvalidMembershipPropertyException(SafeRetriesConfiguration.PROPERTY, true,
 						"The bean '" + name + "' of the type " + this.type.getCanonicalName()
 								+ " is a retry policy too, and Spring Cloud can use only one",
