@@ -2,6 +2,7 @@ package com.example.shop;
 
 import io.membership.Membership;
 
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Profile;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -17,7 +18,7 @@ class InventoryController {
 
 	private final RestClient orders;
 
-	InventoryController(Membership membership, RestClient.Builder builder) {
+	InventoryController(Membership membership, @LoadBalanced RestClient.Builder builder) {
 		this.membership = membership;
 		this.orders = builder.clone().baseUrl("http://orders").build();
 	}

@@ -2,6 +2,7 @@ package com.example.shop;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Profile;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -17,7 +18,7 @@ class OrdersController {
 
 	private final RestClient inventory;
 
-	OrdersController(RestClient.Builder builder) {
+	OrdersController(@LoadBalanced RestClient.Builder builder) {
 		this.inventory = builder.clone().baseUrl("http://inventory").build();
 	}
 

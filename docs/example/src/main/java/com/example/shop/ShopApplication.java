@@ -6,7 +6,6 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -23,10 +22,10 @@ public class ShopApplication {
 		SpringApplication.run(ShopApplication.class, args);
 	}
 
-	@Bean
+	@Bean(defaultCandidate = false)
 	@LoadBalanced
-	RestClient.Builder loadBalancedRestClientBuilder(RestClientBuilderConfigurer configurer) {
-		return configurer.configure(RestClient.builder());
+	RestClient.Builder loadBalancedRestClientBuilder(RestClient.Builder builder) {
+		return builder;
 	}
 
 	@EventListener

@@ -57,7 +57,7 @@ final class ApplicationProcess {
 		Recipe recipe = Recipe.underHeading("gRPC server");
 		return new ApplicationProcess(network, host,
 				Stream.concat(recipe.dependencies().stream(), Stream.of(Dependency.WEB_MVC)).toList(),
-				OrdersApplication.class, recipe, "--spring.application.name=orders");
+				OrdersApplication.class, recipe, "--spring.application.name=orders", "--server.http2.enabled=true");
 	}
 
 	static ApplicationProcess startCaller(PrivateNetwork network, String host, ClientKind kind) throws IOException {

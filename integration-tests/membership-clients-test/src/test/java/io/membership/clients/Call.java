@@ -28,6 +28,10 @@ record Call(ClientKind kind, ApplicationProcess caller, String method, String id
 		return this.method.equals("GET");
 	}
 
+	boolean isHttp() {
+		return this.kind != ClientKind.GRPC;
+	}
+
 	boolean hasEnded() {
 		return report().isPresent();
 	}

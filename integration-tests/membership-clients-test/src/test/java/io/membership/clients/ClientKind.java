@@ -46,6 +46,10 @@ enum ClientKind {
 		this.otherDependencies = List.of(otherDependencies);
 	}
 
+	static Stream<ClientKind> overHttp() {
+		return Stream.of(values()).filter((kind) -> kind != GRPC);
+	}
+
 	Recipe recipe() {
 		return Recipe.underHeading(this.heading);
 	}

@@ -44,6 +44,12 @@ class TimeoutsAndRetriesTests {
 	 */
 	private static final Duration HANGING = Duration.ofSeconds(29);
 
+	private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+	private static final Duration MEMORY_OF_TIMEOUTS = Duration.ofMinutes(1);
+
+	private static final Duration MEMORY_OF_TIMEOUTS_AFTER_A_LOSS = Duration.ofSeconds(10);
+
 	/** A gRPC server with default settings closes an idle stream at its third ping. */
 	private static final Duration IDLE_TIME_OF_STREAMS = Duration.ofSeconds(45);
 
@@ -57,6 +63,8 @@ class TimeoutsAndRetriesTests {
 	private ApplicationProcess survivor;
 
 	private long streamsOpenedAt;
+
+	private volatile long latestSlowCallAt = System.nanoTime() - MEMORY_OF_TIMEOUTS.toNanos();
 
 	@BeforeAll
 	void start() throws IOException {
@@ -81,18 +89,18 @@ class TimeoutsAndRetriesTests {
 	void gatewaysPassOnPatchRequestsAndErrorResponses() {
 		for (ClientKind gateway : Stream.of(ClientKind.values()).filter(ClientKind::isGateway).toList()) {
 			Call patch = Call.begin(gateway, this.callers.get(gateway), "PATCH");
-			Call rejected = Call.begin(gateway, this.callers.get(gateway), "GET", "rejected-get");
+			Call rejected = Call.begin(gateway, this.callers.get(gateway), "GET", "rejected-get-" + gateway);
 			awaitEnd(List.of(patch, rejected), HANGING);
 			assertThat(patch.result()).as("%s", patch).isEqualTo(this.survivor.host);
 			assertThat(rejected.result()).as("%s", rejected).endsWith("503 Try again later");
+			await().untilAsserted(() -> assertThat(rejected.timesReceivedBy(this.survivor)).as("%s", rejected).isOne());
 		}
 	}
 
 	@Test
 	@Order(1)
 	void postThatIsAnsweredWithAnErrorIsNotRepeated() {
-		List<Call> posts = Stream.of(ClientKind.values())
-			.filter((kind) -> kind != ClientKind.GRPC)
+		List<Call> posts = ClientKind.overHttp()
 			.map((kind) -> Call.begin(kind, this.callers.get(kind), "POST", "rejected-" + kind))
 			.toList();
 		awaitEnd(posts, HANGING);
@@ -100,20 +108,15 @@ class TimeoutsAndRetriesTests {
 			.allSatisfy((post) -> assertThat(post.timesReceivedBy(this.survivor)).as("%s", post).isOne()));
 	}
 
-	/** Neither an ejection nor a suspicion hides an instance that only hangs. */
+	/** Tomcat resets many streams of a client that upgrades to HTTP/2 without TLS. */
 	@Test
-	@Order(2)
-	void webClientRepeatsAGetOnAnInstanceThatItHasNotTried() throws Exception {
-		ApplicationProcess victim = startHoldingInstance("127.0.0.14");
-		List<Call> gets = Stream
-			.generate(() -> Call.begin(ClientKind.WEB_CLIENT, this.callers.get(ClientKind.WEB_CLIENT), "GET"))
-			.limit(24)
+	@Order(1)
+	void noClientUpgradesToHttp2() {
+		List<Call> gets = ClientKind.overHttp()
+			.map((kind) -> Call.begin(kind, this.callers.get(kind), "GET", "protocol"))
 			.toList();
 		awaitEnd(gets, HANGING);
-		signal(victim, "KILL");
-		assertThat(gets).allMatch((get) -> get.result().equals(this.survivor.host))
-			.extracting((get) -> get.timesReceivedBy(victim))
-			.containsOnly(0L, 1L);
+		assertThat(gets).allMatch((get) -> get.result().equals("HTTP/1.1"));
 	}
 
 	@Test
@@ -138,8 +141,43 @@ class TimeoutsAndRetriesTests {
 		assertOnlyGetsAreRepeated("127.0.0.13", (victim) -> signal(victim, "STOP"));
 	}
 
+	/** Neither an ejection nor a suspicion hides an instance that only hangs. */
 	@Test
 	@Order(5)
+	void getsAreRepeatedWhileOneInstanceHangsButNotInAnOverload() throws Exception {
+		ApplicationProcess other = startHoldingInstance("127.0.0.14", MEMORY_OF_TIMEOUTS);
+		assertGetsAreRepeatedOnAnUntriedInstance(other);
+		hold(this.survivor);
+		assertNoGetIsRepeated(other);
+		this.survivor.send("release");
+		other.send("release");
+		awaitAnswersOf(this.survivor, other);
+	}
+
+	private void assertGetsAreRepeatedOnAnUntriedInstance(ApplicationProcess hanging) {
+		List<Call> gets = beginCalls("GET", 12).stream().filter(Call::isHttp).toList();
+		awaitEnd(gets, HANGING);
+		assertThat(gets).allMatch((get) -> get.result().equals(this.survivor.host))
+			.extracting((get) -> get.timesReceivedBy(hanging))
+			.containsOnly(0L, 1L);
+	}
+
+	/**
+	 * Both instances answer later than the timeout. The first calls show that to the
+	 * callers, so some of them are still repeated.
+	 */
+	private void assertNoGetIsRepeated(ApplicationProcess other) {
+		awaitEnd(beginCalls("GET", 2).stream().filter(Call::isHttp).toList(), HANGING);
+		List<Call> gets = beginCalls("GET", 4);
+		awaitEnd(gets.stream().filter(Call::isHttp).toList(), HANGING);
+		await().untilAsserted(() -> assertThat(gets).allSatisfy(
+				(get) -> assertThat(get.timesReceivedBy(this.survivor) + get.timesReceivedBy(other)).as("%s", get)
+					.isOne()));
+		assertThat(gets).filteredOn((get) -> get.kind().isGateway()).allMatch((get) -> get.result().contains(" 504 "));
+	}
+
+	@Test
+	@Order(6)
 	void idleStreamsStayOpenOnlyThroughGatewaysAndGrpc() {
 		await().atMost(STARTUP).until(() -> System.nanoTime() - this.streamsOpenedAt > IDLE_TIME_OF_STREAMS.toNanos());
 		this.survivor.send("news");
@@ -157,7 +195,7 @@ class TimeoutsAndRetriesTests {
 	 * calls that need a new connection.
 	 */
 	private void assertOnlyGetsAreRepeated(String host, Fault fault) throws Exception {
-		ApplicationProcess victim = startHoldingInstance(host);
+		ApplicationProcess victim = startHoldingInstance(host, MEMORY_OF_TIMEOUTS_AFTER_A_LOSS);
 		List<Call> calls = new ArrayList<>();
 		for (ClientKind kind : ClientKind.values()) {
 			calls.addAll(callUntilReceivedBy(victim, kind, "POST"));
@@ -180,12 +218,21 @@ class TimeoutsAndRetriesTests {
 			.isEmpty();
 	}
 
-	private ApplicationProcess startHoldingInstance(String host) throws IOException {
+	/**
+	 * Calls can time out while a busy machine starts the processes. That is an overload,
+	 * after which the callers withhold retries for the given time.
+	 */
+	private ApplicationProcess startHoldingInstance(String host, Duration memoryOfTimeouts) throws IOException {
 		ApplicationProcess instance = ApplicationProcess.startOrders(this.network, host);
 		awaitAnswersOf(this.survivor, instance);
+		await().atMost(STARTUP).until(() -> System.nanoTime() - this.latestSlowCallAt > memoryOfTimeouts.toNanos());
+		hold(instance);
+		return instance;
+	}
+
+	private static void hold(ApplicationProcess instance) {
 		instance.send("hold");
 		await().until(() -> !instance.printed("holding").isEmpty());
-		return instance;
 	}
 
 	private List<Call> callUntilReceivedBy(ApplicationProcess victim, ClientKind kind, String method) {
@@ -211,6 +258,9 @@ class TimeoutsAndRetriesTests {
 				List<Call> calls = beginCalls("GET", 8);
 				await().atMost(STARTUP)
 					.until(() -> calls.stream().allMatch((call) -> call.hasEnded() || !call.caller().isAlive()));
+				if (calls.stream().anyMatch((call) -> call.hasEnded() && call.milliseconds() >= TIMEOUT.toMillis())) {
+					this.latestSlowCallAt = System.nanoTime();
+				}
 				assertThat(calls.stream()
 					.collect(Collectors.groupingBy(Call::kind, Collectors.mapping(Call::result, Collectors.toSet()))))
 					.allSatisfy((kind, results) -> assertThat(results).as("%s", kind).hasSameElementsAs(hosts));

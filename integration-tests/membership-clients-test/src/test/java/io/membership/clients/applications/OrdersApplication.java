@@ -2,8 +2,8 @@ package io.membership.clients.applications;
 
 import java.util.List;
 import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -11,6 +11,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.membership.spring.boot.messages.ClusterMessages;
 import io.membership.spring.boot.messages.ClusterTopic;
+import jakarta.servlet.http.HttpServletRequest;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -27,8 +28,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The service {@code orders}, over HTTP and gRPC. It prints {@code received ID} for each
- * call, and answers with its host. After the input {@code hold}, it answers no call. It
- * sends any other input to its streams.
+ * call, and answers with its host. After the input {@code hold}, it answers no call until
+ * the input {@code release}. It sends any other input to its streams.
  */
 @EnableAutoConfiguration
 @RestController
@@ -40,7 +41,7 @@ public class OrdersApplication {
 
 	private final List<StreamObserver<String>> grpcStreams = new CopyOnWriteArrayList<>();
 
-	private volatile boolean holding;
+	private volatile CompletableFuture<Boolean> released = CompletableFuture.completedFuture(true);
 
 	OrdersApplication(Environment environment, ClusterMessages messages) {
 		this.host = environment.getRequiredProperty("server.address");
@@ -50,9 +51,7 @@ public class OrdersApplication {
 	@RequestMapping("/orders/{id}")
 	String answer(@PathVariable("id") String id) {
 		System.out.println("received " + id);
-		if (this.holding) {
-			new Semaphore(0).acquireUninterruptibly();
-		}
+		this.released.join();
 		return this.host;
 	}
 
@@ -60,6 +59,11 @@ public class OrdersApplication {
 	ResponseEntity<String> reject(@PathVariable("id") String id) {
 		answer("rejected-" + id);
 		return ResponseEntity.status(503).body("Try again later");
+	}
+
+	@GetMapping("/orders/protocol")
+	String protocol(HttpServletRequest request) {
+		return request.getProtocol();
 	}
 
 	@GetMapping("/orders/stream")
@@ -86,8 +90,11 @@ public class OrdersApplication {
 
 	private void execute(String command) {
 		if (command.equals("hold")) {
-			this.holding = true;
+			this.released = new CompletableFuture<>();
 			System.out.println("holding");
+		}
+		else if (command.equals("release")) {
+			this.released.complete(true);
 		}
 		else {
 			this.news.publish(command);

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.util.function.Consumer;
 
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.http.HttpMethod;
 import org.springframework.web.client.RestClient;
 
@@ -13,7 +14,7 @@ class RestClientCalls implements Client {
 
 	private final RestClient orders;
 
-	RestClientCalls(RestClient.Builder builder) {
+	RestClientCalls(@LoadBalanced RestClient.Builder builder) {
 		this.orders = builder.clone().baseUrl("http://orders").build();
 	}
 

@@ -2,6 +2,7 @@ package io.membership.clients.applications;
 
 import java.util.function.Consumer;
 
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -10,7 +11,7 @@ class WebClientCalls implements Client {
 
 	private final WebClient orders;
 
-	WebClientCalls(WebClient.Builder builder) {
+	WebClientCalls(@LoadBalanced WebClient.Builder builder) {
 		this.orders = builder.clone().baseUrl("http://orders").build();
 	}
 

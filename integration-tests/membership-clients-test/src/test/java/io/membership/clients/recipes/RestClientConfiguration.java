@@ -1,6 +1,5 @@
 package io.membership.clients.recipes;
 
-import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -9,10 +8,10 @@ import org.springframework.web.client.RestClient;
 @Configuration
 class RestClientConfiguration {
 
-	@Bean
+	@Bean(defaultCandidate = false)
 	@LoadBalanced
-	RestClient.Builder loadBalanced(RestClientBuilderConfigurer configurer) {
-		return configurer.configure(RestClient.builder());
+	RestClient.Builder loadBalanced(RestClient.Builder builder) {
+		return builder;
 	}
 
 }

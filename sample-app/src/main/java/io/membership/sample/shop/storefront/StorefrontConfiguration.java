@@ -1,6 +1,5 @@
 package io.membership.sample.shop.storefront;
 
-import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -15,10 +14,10 @@ import org.springframework.web.client.RestClient;
 @Profile("!inventory")
 class StorefrontConfiguration {
 
-	@Bean
+	@Bean(defaultCandidate = false)
 	@LoadBalanced
-	RestClient.Builder loadBalancedRestClientBuilder(RestClientBuilderConfigurer configurer) {
-		return configurer.configure(RestClient.builder());
+	RestClient.Builder loadBalancedRestClientBuilder(RestClient.Builder builder) {
+		return builder;
 	}
 
 }

@@ -3,6 +3,7 @@ package io.membership.sample.shop.storefront;
 import io.membership.sample.shop.OrderPlaced;
 import io.membership.sample.shop.Product;
 
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Profile;
 import org.springframework.http.ProblemDetail;
@@ -27,7 +28,7 @@ class StorefrontController {
 
 	private final ApplicationEventPublisher events;
 
-	StorefrontController(RestClient.Builder builder, ApplicationEventPublisher events) {
+	StorefrontController(@LoadBalanced RestClient.Builder builder, ApplicationEventPublisher events) {
 		this.inventory = builder.baseUrl("http://inventory").build();
 		this.events = events;
 	}
