@@ -90,11 +90,14 @@ class GatewayRetryVetoTests {
 	}
 
 	@Test
-	void attemptAfterTwoTimeoutsOfOneInstanceDoesNotBegin() {
-		fail("a", new TimeoutException());
-		fail("a", new TimeoutException());
-		assertThatExceptionOfType(ResponseStatusException.class)
-			.isThrownBy(() -> this.veto.onStart(request("/orders")));
+	void attemptAfterTheLossOfAHostBegins() {
+		Request<Object> request = request("/orders");
+		Response<ServiceInstance> response = new DefaultResponse(SimulatedService.instance("a"));
+		this.veto.onStartRequest(request, response);
+		this.service.remove("a");
+		this.veto.onComplete(
+				new CompletionContext<>(CompletionContext.Status.FAILED, new TimeoutException(), request, response));
+		assertThatNoException().isThrownBy(() -> this.veto.onStart(request("/orders")));
 	}
 
 	private void timeOutOnBothInstances() {

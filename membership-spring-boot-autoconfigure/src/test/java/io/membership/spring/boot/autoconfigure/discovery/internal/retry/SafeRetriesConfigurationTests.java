@@ -58,7 +58,7 @@ class SafeRetriesConfigurationTests {
 	@Test
 	void propertyReplacesThePoliciesOfSpringCloud() {
 		this.runner.run((context) -> {
-			assertThat(context).hasSingleBean(GatewayRetryVeto.class);
+			assertThat(context).hasSingleBean(GatewayRetryVeto.class).hasSingleBean(InstanceChoiceRecorder.class);
 			assertThat(context.getBean(LoadBalancedRetryFactory.class).createRetryPolicy("orders", mock()))
 				.isInstanceOf(BlockingRetryPolicy.class);
 			assertThat(context.getBean(LoadBalancerRetryPolicy.Factory.class).apply("orders"))

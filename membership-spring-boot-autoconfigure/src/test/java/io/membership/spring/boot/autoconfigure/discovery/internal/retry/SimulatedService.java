@@ -16,6 +16,8 @@ import io.membership.spring.boot.autoconfigure.discovery.TestServiceInstances;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
 
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 
 import static org.mockito.ArgumentMatchers.anyString;
 import static org.mockito.BDDMockito.given;
@@ -66,6 +68,11 @@ final class SimulatedService {
 
 	void answerOnlyIndirectProbes(String host) {
 		this.members.put(host + ":1", member(host, MemberStatus.ALIVE).withVia(uri("z")));
+	}
+
+	void choose(String host) {
+		new InstanceChoiceRecorder(this.rule).onStartRequest(new DefaultRequest<>(),
+				new DefaultResponse(instance(host)));
 	}
 
 	void pass(Duration time) {
