@@ -6,6 +6,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -24,8 +25,8 @@ public class ShopApplication {
 
 	@Bean(defaultCandidate = false)
 	@LoadBalanced
-	RestClient.Builder loadBalancedRestClientBuilder(RestClient.Builder builder) {
-		return builder;
+	RestClient.Builder loadBalancedRestClientBuilder(RestClientBuilderConfigurer configurer) {
+		return configurer.configure(RestClient.builder());
 	}
 
 	@EventListener

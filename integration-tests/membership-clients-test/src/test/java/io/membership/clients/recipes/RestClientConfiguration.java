@@ -1,5 +1,6 @@
 package io.membership.clients.recipes;
 
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -10,8 +11,8 @@ class RestClientConfiguration {
 
 	@Bean(defaultCandidate = false)
 	@LoadBalanced
-	RestClient.Builder loadBalanced(RestClient.Builder builder) {
-		return builder;
+	RestClient.Builder loadBalanced(RestClientBuilderConfigurer configurer) {
+		return configurer.configure(RestClient.builder());
 	}
 
 }

@@ -1,5 +1,6 @@
 package io.membership.sample.shop.storefront;
 
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -16,8 +17,8 @@ class StorefrontConfiguration {
 
 	@Bean(defaultCandidate = false)
 	@LoadBalanced
-	RestClient.Builder loadBalancedRestClientBuilder(RestClient.Builder builder) {
-		return builder;
+	RestClient.Builder loadBalancedRestClientBuilder(RestClientBuilderConfigurer configurer) {
+		return configurer.configure(RestClient.builder());
 	}
 
 }
