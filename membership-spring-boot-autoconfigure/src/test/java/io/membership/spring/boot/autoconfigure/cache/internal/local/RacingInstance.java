@@ -148,6 +148,12 @@ final class RacingInstance {
 		return value;
 	}
 
+	/** Reads the price with {@code sync = true}, through a manager of the same cache. */
+	Value readThroughSecondManager(Supplier<Value> loader) {
+		Cache cache = this.decoratorFactory.decorate("second manager", target(PRICES));
+		return Objects.requireNonNull(cache.get(KEY, loader::get));
+	}
+
 	/** Only a reader of futures returns before the loader's future is complete. */
 	CompletableFuture<Value> readLater(String name, String key, Supplier<CompletableFuture<Value>> loader) {
 		Cache cache = cache(name, (this.reader != Reader.MANUAL) ? CACHEABLE : null);

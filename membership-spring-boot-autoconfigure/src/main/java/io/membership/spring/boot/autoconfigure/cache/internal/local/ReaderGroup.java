@@ -1,0 +1,137 @@
+package io.membership.spring.boot.autoconfigure.cache.internal.local;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
+
+/**
+ * The threads that use one key while a cache loads it for {@code sync = true}. They take
+ * turns: <b>the readers that wait for the load get its value first, the key is then
+ * removed, and only then do later readers enter the cache.</b> Without turns, a removal
+ * often wins the provider's lock, so that each load serves one reader.
+ * <p>
+ * A group passes through these states:
+ * <ol>
+ * <li><em>Open.</em> A reader has begun to load. Further readers join as
+ * {@link Role#WAITING}, and get the value from the provider.</li>
+ * <li><em>Overtaken.</em> An eviction has made the load outdated. Its removal joins as
+ * {@link Role#REMOVING}, and waits in {@link #awaitReaders}. Later readers no longer
+ * join, and wait in {@link #awaitEnd}.</li>
+ * <li><em>Served.</em> No reader waits any more, so the removal runs.</li>
+ * <li><em>Ended.</em> The last member has left. The later readers form the next
+ * group.</li>
+ * </ol>
+ * Readers of a cache that {@linkplain CacheInspector#sharesValues shares its values}
+ * never wait here. All caches with one name have one group for a key, because they may
+ * wrap one native cache. A load can therefore be another tenant's, which could in turn
+ * wait for the waiting thread. So each wait has a limit, and none begins for the thread's
+ * own read, or for a load that already counts as hanging.
+ * <p>
+ * {@link CacheLoadTracker} changes a group only under the lock of its key. Any thread may
+ * read it and wait.
+ */
+final class ReaderGroup {
+
+	private final Load start;
+
+	private final Map<Object, Member> members = new ConcurrentHashMap<>(2);
+
+	private final CountDownLatch ended = new CountDownLatch(1);
+
+	/** Is open while no reader waits. */
+	private volatile CountDownLatch served = new CountDownLatch(0);
+
+	/** The {@link System#nanoTime()} from which the latest load counts as hanging. */
+	private volatile long hangsFrom = newDeadline();
+
+	ReaderGroup(Load start) {
+		this.start = start;
+	}
+
+	/** Returns the {@link System#nanoTime()} at which a wait that begins now must end. */
+	static long newDeadline() {
+		return System.nanoTime() + DeferredRemovals.SLOW_THRESHOLD.toNanos();
+	}
+
+	/** Returns a beginning that precedes each load of this group. */
+	Load start() {
+		return this.start;
+	}
+
+	/** Adds a member on the current thread, or changes its role. */
+	ReaderGroup join(Object member, Role role) {
+		this.members.put(member, new Member(role, Thread.currentThread()));
+		if (role == Role.LOADING) {
+			this.hangsFrom = newDeadline();
+		}
+		updateServed();
+		return this;
+	}
+
+	void leave(Object member) {
+		this.members.remove(member);
+		updateServed();
+		if (hasEnded()) {
+			this.ended.countDown();
+		}
+	}
+
+	private void updateServed() {
+		if (this.members.values().stream().noneMatch((member) -> member.role() == Role.WAITING)) {
+			this.served.countDown();
+		}
+		else if (isServed()) {
+			this.served = new CountDownLatch(1);
+		}
+	}
+
+	boolean isServed() {
+		return this.served.getCount() == 0;
+	}
+
+	boolean hasEnded() {
+		return this.members.isEmpty();
+	}
+
+	/** Waits until no reader waits for the load, or until that load counts as hanging. */
+	void awaitReaders() {
+		await(this.served, this.hangsFrom);
+	}
+
+	/** Waits for the last member to leave, and returns whether it has. */
+	boolean awaitEnd(long deadline) {
+		return await(this.ended, deadline);
+	}
+
+	private boolean await(CountDownLatch state, long deadline) {
+		if (this.members.values().stream().anyMatch(Member::isOwnRead) || this.hangsFrom - System.nanoTime() <= 0) {
+			return false;
+		}
+		try {
+			return state.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return false;
+		}
+	}
+
+	/** What a member does inside the cache. */
+	enum Role {
+
+		WAITING, LOADING, REMOVING
+
+	}
+
+	private record Member(Role role, Thread thread) {
+
+		boolean isOwnRead() {
+			return this.role != Role.REMOVING && this.thread.equals(Thread.currentThread());
+		}
+
+	}
+
+}

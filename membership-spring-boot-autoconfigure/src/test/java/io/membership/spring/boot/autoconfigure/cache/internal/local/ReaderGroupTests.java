@@ -1,0 +1,215 @@
+package io.membership.spring.boot.autoconfigure.cache.internal.local;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
+import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.support.NoOpCache;
+import org.springframework.context.support.GenericApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.spy;
+
+/** Tests the turns of a {@link ReaderGroup}, through a decorated cache. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReaderGroupTests {
+
+	private static final CompletableFuture<Boolean> OPEN = CompletableFuture.completedFuture(true);
+
+	private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+	private final CacheMeters meters = new CacheMeters(new StaticListableBeanFactory());
+
+	private final RemovalExecutor removals = spy(new RemovalExecutor((delay) -> (task) -> {
+	}, new ClusterEventTracing(new StaticListableBeanFactory()), this.meters));
+
+	private final CacheDecoratorFactory decoratorFactory = TestDecorators.create((name, key) -> {
+	}, this.removals, new RecentEvictions(() -> 0), this.meters, new GenericApplicationContext());
+
+	private final GatedCache provider = new GatedCache();
+
+	private final Cache cache = this.decoratorFactory.decorate("first", this.provider);
+
+	private final CompletableFuture<String> load = new CompletableFuture<>();
+
+	private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
+
+	@AfterEach
+	void close() {
+		this.load.complete("unused");
+		this.gate.complete(true);
+		this.decoratorFactory.destroy();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void readerThatWaitsGetsTheValueBeforeItIsRemoved(boolean isInBackground) {
+		Future<String> loading = read(this.cache, this.load::join);
+		Future<String> waiting = readBehindTheGate();
+		if (isInBackground) {
+			CacheChange eviction = new CacheChange(this.provider, new EvictionTarget("first", "prices", 1), null, null);
+			this.decoratorFactory.localEvictor().repeat(List.of(eviction), true, false);
+		}
+		else {
+			Future<?> unused = runUntilItWaits(() -> this.cache.evictIfPresent(1));
+		}
+		Future<String> later = read(this.cache, () -> "new");
+		this.load.complete("old");
+		assertThat(loading).succeedsWithin(PATIENCE).isEqualTo("old");
+		assertThat(this.provider.evictions).hasValue(0);
+		this.gate.complete(true);
+		assertThat(waiting).succeedsWithin(PATIENCE).isEqualTo("old");
+		assertThat(later).succeedsWithin(PATIENCE).isEqualTo("new");
+	}
+
+	@Test
+	void transactionLeavesItsTurnToAnotherThread() {
+		Future<String> loading = read(this.cache, this.load::join);
+		Future<String> waiting = readBehindTheGate();
+		FailingCommitTransactionManager.run(null, () -> this.cache.evict(1));
+		assertThat(this.provider.evictions).hasValue(0);
+		this.load.complete("old");
+		this.gate.complete(true);
+		assertThat(List.of(loading, waiting))
+			.allSatisfy((read) -> assertThat(read).succeedsWithin(PATIENCE).isEqualTo("old"));
+		await().pollDelay(Duration.ZERO).until(this.provider.values::isEmpty);
+	}
+
+	@Test
+	void transactionEvictsOnItsOwnThreadIfNoReaderWaits() {
+		Future<?> unused = read(this.cache, this.load::join);
+		FailingCommitTransactionManager.run(null, () -> {
+			this.cache.evict(1);
+			assertThat(this.provider.evictingThread).isSameAs(Thread.currentThread());
+		});
+	}
+
+	@Test
+	void loadOfAnotherManagerDoesNotHideAnOutdatedLoad() {
+		Future<?> unused = read(this.cache, this.load::join);
+		assertThat(this.decoratorFactory.decorate("second", new GatedCache()).get(1, () -> "other")).isEqualTo("other");
+		this.cache.clear();
+		Future<String> later = read(this.cache, () -> "new");
+		this.load.complete("old");
+		assertThat(later).succeedsWithin(PATIENCE).isEqualTo("new");
+	}
+
+	@Test
+	void readerOfAnotherManagerWithTheSameNativeCacheEntersAfterTheRemoval() {
+		Future<String> loading = read(this.cache, this.load::join);
+		this.provider.beforeEviction = this.gate;
+		Future<?> unused = runUntilItWaits(() -> this.cache.evictIfPresent(1));
+		this.load.complete("old");
+		assertThat(loading).succeedsWithin(PATIENCE);
+		Future<String> later = read(this.decoratorFactory.decorate("second", this.provider), () -> "new");
+		this.gate.complete(true);
+		assertThat(later).succeedsWithin(PATIENCE).isEqualTo("new");
+	}
+
+	/** A clear takes no turn, so only the loading reader keeps the group from ending. */
+	@Test
+	void readerWhoseLoadAClearHasOvertakenWaitsForTheRemovalOfItsValue() {
+		this.provider.beforeEviction = this.gate;
+		assertThat(this.cache.get(1, () -> {
+			this.cache.clear();
+			return "old";
+		})).isEqualTo("old");
+		then(this.removals).should().awaitRemoval(any());
+	}
+
+	/** Begins a read that has entered the cache, but has not looked up its key yet. */
+	private Future<String> readBehindTheGate() {
+		this.provider.beforeRead = this.gate;
+		Future<String> read = read(this.cache, () -> "loaded again");
+		this.provider.beforeRead = OPEN;
+		return read;
+	}
+
+	private static Future<String> read(Cache source, Callable<String> loader) {
+		return runUntilItWaits(() -> source.get(1, loader));
+	}
+
+	private static <T> Future<T> runUntilItWaits(Callable<T> work) {
+		FutureTask<T> task = new FutureTask<>(work);
+		Thread thread = new Thread(task);
+		thread.start();
+		await().pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(5))
+			.until(() -> task.isDone() || thread.getState() == Thread.State.WAITING
+					|| thread.getState() == Thread.State.TIMED_WAITING);
+		return task;
+	}
+
+	/**
+	 * A provider whose readers share a running load, which no eviction or clear affects.
+	 */
+	private static final class GatedCache extends NoOpCache {
+
+		private final Map<Object, CompletableFuture<Object>> values = new ConcurrentHashMap<>();
+
+		private final AtomicInteger evictions = new AtomicInteger();
+
+		private volatile CompletableFuture<Boolean> beforeRead = OPEN;
+
+		private volatile CompletableFuture<Boolean> beforeEviction = OPEN;
+
+		private volatile Thread evictingThread;
+
+		GatedCache() {
+			super("prices");
+		}
+
+		@Override
+		@SuppressWarnings("unchecked") // The value is that of a loader for this key
+		public <T> T get(Object key, Callable<T> valueLoader) {
+			this.beforeRead.join();
+			CompletableFuture<Object> own = new CompletableFuture<>();
+			CompletableFuture<Object> value = this.values.computeIfAbsent(key, (any) -> own);
+			if (own.equals(value)) {
+				own.complete(super.get(key, valueLoader));
+			}
+			return (T) value.join();
+		}
+
+		@Override
+		public void evict(Object key) {
+			this.beforeEviction.join();
+			this.evictingThread = Thread.currentThread();
+			this.evictions.incrementAndGet();
+			clear();
+		}
+
+		@Override
+		public boolean evictIfPresent(Object key) {
+			evict(key);
+			return false;
+		}
+
+		@Override
+		public void clear() {
+			this.values.values().removeIf(CompletableFuture::isDone);
+		}
+
+	}
+
+}
