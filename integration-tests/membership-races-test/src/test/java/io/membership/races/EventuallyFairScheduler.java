@@ -20,6 +20,8 @@ final class EventuallyFairScheduler extends Scheduler {
 
 	private int steps;
 
+	private int operations;
+
 	EventuallyFairScheduler(Scheduler strategy) {
 		super(strategy.getRand());
 		this.strategy = strategy;
@@ -27,6 +29,7 @@ final class EventuallyFairScheduler extends Scheduler {
 
 	@Override
 	public ThreadContext scheduleNextOperation(List<ThreadContext> threads, Collection<ThreadContext> allThreads) {
+		this.operations++;
 		this.steps += (threads.size() > 1) ? 1 : 0;
 		return hasSpun() ? threads.get(getRand().nextInt() % threads.size())
 				: this.strategy.scheduleNextOperation(threads, allThreads);
@@ -39,6 +42,11 @@ final class EventuallyFairScheduler extends Scheduler {
 	/** Returns how often there was a choice among several threads. */
 	int steps() {
 		return this.steps;
+	}
+
+	/** Returns how often a thread was chosen, even if no other could run. */
+	int operations() {
+		return this.operations;
 	}
 
 	/** Fray asks for a further scheduler even after its last run. */

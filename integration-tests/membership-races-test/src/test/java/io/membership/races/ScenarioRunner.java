@@ -86,6 +86,10 @@ final class ScenarioRunner {
 		this.configuration.setScheduler(scheduler);
 		this.configuration.setCurrentIteration(0);
 		Throwable cause = new TestRunner(this.configuration).run();
+		if (scheduler.operations() >= MAX_STEPS) {
+			// Fray ends such a run, but does not report it
+			return new AssertionError("A livelock: the threads still run after " + MAX_STEPS + " steps", cause);
+		}
 		if (!scheduler.hasSpun()) {
 			this.steps = Math.max(this.steps, scheduler.steps());
 		}
