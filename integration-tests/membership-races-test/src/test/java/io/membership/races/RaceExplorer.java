@@ -26,7 +26,12 @@ public final class RaceExplorer {
 
 	private static final String PATTERN = System.getProperty("scenarios", ".*");
 
-	private static final int SCHEDULES = Integer.getInteger("schedules", 12);
+	private static final int DEFAULT_SCHEDULES = 300;
+
+	/** The caches have hundreds of scenarios, which differ little. */
+	private static final int DEFAULT_CACHE_SCHEDULES = 12;
+
+	private static final @Nullable Integer SCHEDULES = Integer.getInteger("schedules");
 
 	private static final long SEED = Long.getLong("seed", 1);
 
@@ -57,8 +62,7 @@ public final class RaceExplorer {
 			failed += holds(selected.get(i), repeated) ? 0 : 1;
 		}
 		if (explored > 0) {
-			CONSOLE.printf("%d of %d scenarios failed (%s)%n", failed, explored, (SCHEDULE != null)
-					? "schedule " + SCHEDULE : "up to " + SCHEDULES + " schedules each, seed " + SEED);
+			CONSOLE.printf("%d of %d scenarios failed (%s)%n", failed, explored, describeSchedules());
 		}
 		// The threads of a deadlocked scenario would keep the process alive
 		Runtime.getRuntime().halt((failed > 0) ? 1 : 0);
@@ -109,9 +113,26 @@ public final class RaceExplorer {
 
 	private static boolean holds(RaceScenario scenario, @Nullable Schedule repeated) {
 		ScenarioRunner runner = new ScenarioRunner(scenario);
-		Optional<Failure> failure = (repeated != null) ? runner.repeat(repeated) : runner.explore(SCHEDULES, SEED);
+		Optional<Failure> failure = (repeated != null) ? runner.repeat(repeated)
+				: runner.explore(schedulesOf(scenario), SEED);
 		failure.ifPresent((found) -> report(scenario, found));
 		return failure.isEmpty();
+	}
+
+	private static int schedulesOf(RaceScenario scenario) {
+		if (SCHEDULES != null) {
+			return SCHEDULES;
+		}
+		return scenario.name().startsWith("cache/") ? DEFAULT_CACHE_SCHEDULES : DEFAULT_SCHEDULES;
+	}
+
+	private static String describeSchedules() {
+		if (SCHEDULE != null) {
+			return "schedule " + SCHEDULE;
+		}
+		return (SCHEDULES != null) ? "up to %d schedules each, seed %d".formatted(SCHEDULES, SEED)
+				: "up to %d schedules each, %d for cache/.*, seed %d".formatted(DEFAULT_SCHEDULES,
+						DEFAULT_CACHE_SCHEDULES, SEED);
 	}
 
 	private static void report(RaceScenario scenario, Failure failure) {
