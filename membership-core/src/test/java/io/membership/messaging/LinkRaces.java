@@ -17,6 +17,8 @@ import io.membership.ReceivedMessage;
 import io.membership.TopicListener;
 import io.membership.net.ByteStream;
 import io.membership.net.OfflinePlatform;
+import io.membership.net.ProtocolThread;
+import io.membership.testsupport.QueueRace;
 import io.membership.testsupport.Race;
 import io.membership.testsupport.RaceScenario;
 
@@ -72,7 +74,10 @@ public final class LinkRaces {
 				new RaceScenario("link/stop", shutdown, () -> new LinkRaces().connect().senderStops()),
 				new RaceScenario("link/stop-while-opening", shutdown, () -> new LinkRaces().senderStopsWhileOpening()),
 				new RaceScenario("link/request", "Closing fails the open requests (MessageTransport)",
-						() -> new LinkRaces().requestEnds()));
+						() -> new LinkRaces().requestEnds()),
+				new RaceScenario("queue/replies", "Each queued reply is sent (ReplyQueue)",
+						() -> new LinkRaces().twoThreadsReply()),
+				QueueRace.scenario("message-thread", "MessageThread", LinkRaces::twoThreadsStartTheMessageThread));
 	}
 
 	private LinkRaces connect() {
@@ -90,6 +95,45 @@ public final class LinkRaces {
 					&& this.received.indexOf(1) < this.received.indexOf(2)
 					&& this.received.indexOf(3) < this.received.indexOf(4), () -> "Received " + this.received);
 		});
+	}
+
+	/** The requester's futures complete in parallel, so their order is not checked. */
+	private void twoThreadsReply() {
+		List<CompletableFuture<byte[]>> answers = new CopyOnWriteArrayList<>();
+		this.receiver.respondAsync("offers", (request) -> {
+			CompletableFuture<byte[]> answer = new CompletableFuture<>();
+			answers.add(answer);
+			return answer;
+		});
+		verify(() -> {
+			CompletableFuture<byte[]> first = this.sender.request(RECEIVER, "offers", new byte[1],
+					Duration.ofMinutes(1));
+			CompletableFuture<byte[]> second = this.sender.request(RECEIVER, "offers", new byte[1],
+					Duration.ofMinutes(1));
+			Race.await(() -> answers.size() == 2, () -> "A request does not arrive");
+			Race.run(() -> answers.get(0).complete(new byte[] { 1 }), () -> answers.get(1).complete(new byte[] { 2 }));
+			Race.await(() -> first.isDone() && second.isDone(), () -> "A reply stays queued");
+			Race.check(first.join()[0] == 1 && second.join()[0] == 2, () -> "A request gets another's reply");
+		});
+	}
+
+	private static void twoThreadsStartTheMessageThread() {
+		QueueRace race = new QueueRace();
+		OfflinePlatform platform = new OfflinePlatform(Duration.ZERO);
+		List<ProtocolThread> created = new CopyOnWriteArrayList<>();
+		MessageThread thread = new MessageThread(() -> {
+			ProtocolThread loop = platform.createProtocolThread("messages", () -> {
+			}, (error) -> {
+			});
+			created.add(loop);
+			return loop;
+		}, new MessageCounters(() -> 0));
+		try {
+			race.run((item) -> thread.execute(() -> race.take(item)));
+		}
+		finally {
+			created.forEach(ProtocolThread::close);
+		}
 	}
 
 	private void connectionBreaks() {

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 import org.reactivestreams.Subscription;
@@ -14,9 +15,9 @@ final class PausingFluxClient extends BaseSubscriber<StreamItem<Integer>> implem
 
 	private final Supplier<TopicStream<Integer>> streams;
 
-	private final List<Integer> received;
+	private final IntConsumer received;
 
-	PausingFluxClient(boolean canBlock, Supplier<TopicStream<Integer>> streams, List<Integer> received) {
+	PausingFluxClient(boolean canBlock, Supplier<TopicStream<Integer>> streams, IntConsumer received) {
 		this.streams = streams;
 		this.received = received;
 		this.canBlock = canBlock;
@@ -34,7 +35,7 @@ final class PausingFluxClient extends BaseSubscriber<StreamItem<Integer>> implem
 	@Override
 	protected void hookOnNext(StreamItem<Integer> item) {
 		if (!(item instanceof StreamItem.Heartbeat)) {
-			this.received.add((item instanceof DecodedMessage<Integer> message) ? message.value() : GAP);
+			this.received.accept((item instanceof DecodedMessage<Integer> message) ? message.value() : GAP);
 		}
 	}
 

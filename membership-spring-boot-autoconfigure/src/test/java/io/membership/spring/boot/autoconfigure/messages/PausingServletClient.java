@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 import io.membership.testsupport.Race;
@@ -33,9 +34,9 @@ final class PausingServletClient extends ServletOutputStream implements PausingC
 
 	private final Supplier<TopicSseEmitter<Integer>> emitters;
 
-	private final List<Integer> received;
+	private final IntConsumer received;
 
-	PausingServletClient(boolean canBlock, Supplier<TopicSseEmitter<Integer>> emitters, List<Integer> received) {
+	PausingServletClient(boolean canBlock, Supplier<TopicSseEmitter<Integer>> emitters, IntConsumer received) {
 		this.emitters = emitters;
 		this.received = received;
 		this.canBlock = canBlock;
@@ -100,7 +101,7 @@ final class PausingServletClient extends ServletOutputStream implements PausingC
 		this.room--;
 		String event = new String(bytes, offset, length, StandardCharsets.UTF_8).strip();
 		if (!event.equals(":")) {
-			this.received.add(event.startsWith("data: ") ? Integer.parseInt(event.substring(6)) : GAP);
+			this.received.accept(event.startsWith("data: ") ? Integer.parseInt(event.substring(6)) : GAP);
 		}
 	}
 
