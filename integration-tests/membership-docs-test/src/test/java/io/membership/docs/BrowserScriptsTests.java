@@ -1,5 +1,6 @@
 package io.membership.docs;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,13 @@ class BrowserScriptsTests {
 		String open = "function connect() { const " + source + " = new EventSource(";
 		String reopen = "if (" + source + ".readyState === EventSource.CLOSED) { setTimeout(connect, ";
 		assertThat(text).containsSubsequence(open, source + ".onerror = ", reopen, "} connect();");
+	}
+
+	@Test
+	void sampleStopsSayingLiveWhenItReplacesASilentStream() {
+		String page = DocumentationFiles
+			.read(DocumentationFiles.ROOT.resolve("sample-app/src/main/resources/static/shop.html"));
+		assertThat(page.replaceAll("\\s+", " ")).contains("status.textContent = \"Reconnecting\"; updates.close();");
 	}
 
 }
