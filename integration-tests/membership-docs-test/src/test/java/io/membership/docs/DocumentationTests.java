@@ -111,6 +111,13 @@ class DocumentationTests {
 			});
 	}
 
+	@Test
+	void pagesAndAnchorsThatMessagesNameExist() {
+		assertThat(SourceCodeSearch.matches(Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]*)?")))
+			.anyMatch((link) -> link.contains("#"))
+			.allMatch((link) -> MarkdownLinkChecker.targetExists(DocumentationFiles.ROOT.resolve("README.md"), link));
+	}
+
 	/** Checks the table whose first column quotes fragments of log messages. */
 	@Test
 	void quotedLogMessagesExistInSources() {

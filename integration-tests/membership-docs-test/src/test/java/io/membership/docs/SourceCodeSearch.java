@@ -2,6 +2,7 @@ package io.membership.docs;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,6 +28,15 @@ final class SourceCodeSearch {
 	 */
 	static boolean containsText(String text) {
 		return MAIN.stream().anyMatch((source) -> source.contains(text));
+	}
+
+	/** Returns the distinct matches in the main sources, with string literals joined. */
+	static List<String> matches(Pattern pattern) {
+		return MAIN.stream()
+			.flatMap((source) -> pattern.matcher(source).results())
+			.map(MatchResult::group)
+			.distinct()
+			.toList();
 	}
 
 	/**
