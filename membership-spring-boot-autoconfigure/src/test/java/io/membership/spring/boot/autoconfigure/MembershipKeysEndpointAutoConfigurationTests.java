@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServiceParameterValueMapper;
 import org.springframework.boot.actuate.endpoint.jmx.JmxOperationParameter;
@@ -72,6 +74,16 @@ class MembershipKeysEndpointAutoConfigurationTests {
 	void endpointIsDisabledByDefault() {
 		this.contextRunner.run((context) -> assertThat(context).hasSingleBean(Membership.class)
 			.doesNotHaveBean(MembershipKeysEndpoint.class));
+	}
+
+	/** The manual warns of these settings, and gives this remedy. */
+	@ParameterizedTest
+	@ValueSource(strings = { "access.default=unrestricted", "enabled-by-default=true" })
+	void defaultForAllEndpointsEnablesTheEndpointUnlessItsOwnAccessIsNone(String property) {
+		ApplicationContextRunner open = this.contextRunner.withPropertyValues("management.endpoints." + property);
+		open.run((context) -> assertThat(context).hasSingleBean(MembershipKeysEndpoint.class));
+		open.withPropertyValues("management.endpoint.membershipkeys.access=none")
+			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(MembershipKeysEndpoint.class));
 	}
 
 	@Test
