@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * membership.updateEncryption((current) -&gt; current.remove(oldKey.fingerprint()));
  * </pre>
  * <p>
- * To change the cipher, first let all members {@linkplain #accepting accept} both
- * ciphers.
+ * Changing the cipher, or turning encryption on, also takes three steps on all members:
+ * {@linkplain #accepting accept} the new cipher, use it while accepting the old one, and
+ * stop accepting the old one.
  * <p>
  * Immutable and thread-safe. {@link #toString()} does not reveal any key.
  */

@@ -7,6 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import io.membership.support.Advice;
+
 /**
  * Watches listener calls that happen one at a time, and logs a slow one with its stack
  * trace. Times are values of {@link System#nanoTime()}, because listeners take real time
@@ -85,8 +87,8 @@ public final class SlowCallMonitor {
 		Call running = this.call;
 		if (running != null && running.startNanos() == slow.startNanos()) {
 			this.logger.warn(
-					"A listener is slow: listener={} elapsed={}s waiting={} event={}. It delays other listeners;"
-							+ " move long-running work to an executor.",
+					"A listener is slow: listener={} elapsed={}s waiting={} event={}. It delays other listeners. "
+							+ Advice.SLOW_LISTENER,
 					slow.listener().toString(), elapsed.toSeconds(), this.waiting.getAsInt(), slow.subject().get(),
 					stackTrace);
 		}

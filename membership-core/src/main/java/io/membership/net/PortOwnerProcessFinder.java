@@ -22,10 +22,9 @@ final class PortOwnerProcessFinder {
 
 	private static final Path PROC = Path.of("/proc");
 
-	private static final String INHERITED_SOCKET_ADVICE = ". The process inherited the socket from a JVM,"
-			+ " probably as its -XX:OnOutOfMemoryError or -XX:OnError command. Stop the process."
-			+ " To prevent this, make the command close its file descriptors,"
-			+ " use -XX:+ExitOnOutOfMemoryError instead, or run Java 22 or newer";
+	private static final String INHERITED_SOCKET_ADVICE = ". The process inherited the socket from a JVM, probably as its "
+			+ "-XX:OnOutOfMemoryError or -XX:OnError command. Stop the process. "
+			+ "See docs/troubleshooting.md#a-crashed-member-is-not-detected-and-its-port-stays-in-use.";
 
 	private PortOwnerProcessFinder() {
 	}

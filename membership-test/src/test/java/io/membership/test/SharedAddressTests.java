@@ -77,8 +77,9 @@ class SharedAddressTests {
 		Arrays.stream(hosts).forEach((host) -> start(replica(host).seeds(seed)));
 		assertThat(this.network.runUntil(this::allReportAConflict, MINUTE)).isTrue();
 		assertThat(this.log.messages()).hasSize(replicas)
-			.allMatch(
-					(message) -> message.startsWith(CONFLICT) && message.contains("remove membership.advertise.host"));
+			.allMatch((message) -> message.startsWith(CONFLICT)
+					&& message.contains("name of their service in membership.advertise.host")
+					&& message.endsWith("See docs/runbooks.md#membershipaddressconflict."));
 		assertThat(this.nodes).noneMatch((node) -> ((MembershipFacade) node).isUriTaken());
 	}
 

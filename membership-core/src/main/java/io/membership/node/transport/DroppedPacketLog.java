@@ -121,9 +121,9 @@ public final class DroppedPacketLog {
 			.addKeyValue("membership.reason", DropReason.OTHER_CLUSTER::displayName)
 			.addKeyValue("membership.mesh", this.clusterName)
 			.addKeyValue("membership.other-mesh", (other != null) ? other : "unknown")
-			.log("Ignoring {} because it belongs to another cluster: {}. This node's cluster name is {}. "
-					+ "Check membership.cluster-name and the seeds on both nodes. To rename a cluster, list the"
-					+ " old and the new name in membership.accept-cluster-names on all members.", peer,
+			.log("Ignoring {} because it belongs to another cluster: {}. This node's cluster name is {}. Check "
+					+ "membership.cluster-name and the seeds on both nodes. Renaming a cluster takes three restarts "
+					+ "with membership.accept-cluster-names. See docs/security.md#rename-a-running-cluster.", peer,
 					(other != null) ? "its cluster name is " + quoted(other) : "its cluster name is unknown",
 					quoted(this.clusterName));
 	}

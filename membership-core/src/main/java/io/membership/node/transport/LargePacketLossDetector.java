@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import io.membership.MemberUri;
 import io.membership.MembershipObserver.MessageType;
 import io.membership.packet.Message;
+import io.membership.support.Advice;
 import io.membership.support.BoundedMap;
 import io.membership.support.LogThrottle;
 import io.membership.swim.state.ProtocolEnvironment;
@@ -132,10 +133,9 @@ public final class LargePacketLossDetector {
 	public void warn(MemberUri peer) {
 		this.onLoss.run();
 		this.warning.log(logger.atWarn().addKeyValue("membership.uri", peer::toString),
-				"Large packets to or from {} appear to be lost, although small packets arrive. The "
-						+ "network's MTU is probably too small. Lower membership.max-packet-size (maxPacketSize, "
-						+ "currently {} bytes) on all members, but keep the limit large enough for member metadata "
-						+ "and events (logged at most every 10 min)",
+				"Large packets to or from {} appear to be lost, although small packets arrive. The network's "
+						+ "MTU is probably too small for membership.max-packet-size (maxPacketSize, currently {} bytes). "
+						+ "This is logged at most every 10 min. " + Advice.PACKET_SIZE,
 				peer, this.maxPacketSize.getAsInt());
 	}
 

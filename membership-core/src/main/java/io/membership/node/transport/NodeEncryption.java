@@ -14,6 +14,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipCipher;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.WireFormat;
+import io.membership.support.Advice;
 import io.membership.support.MemberStatuses;
 import io.membership.wire.PacketCodec;
 import io.membership.wire.encryption.PacketCipherContext;
@@ -102,10 +103,9 @@ public final class NodeEncryption {
 	private static void warnIfWeakerCipherIsNew(Encryption previous, Encryption current) {
 		List<MembershipCipher> weaker = weakerAcceptedCiphers(current);
 		if (!weakerAcceptedCiphers(previous).containsAll(weaker)) {
-			logger.warn(
-					"This node encrypts with {}, but also accepts {}, so a host without the key can still send it "
-							+ "packets. When all members use {}, remove 'membership.encryption.accept'.",
-					current.cipher(), weaker, current.cipher());
+			logger.warn("This node encrypts with {}, but also accepts {}, so a host without the key can still send it "
+					+ "packets. 'membership.encryption.accept' is needed only until all members use {}. "
+					+ Advice.CHANGE_CIPHER, current.cipher(), weaker, current.cipher());
 		}
 	}
 

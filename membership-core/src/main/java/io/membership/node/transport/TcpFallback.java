@@ -358,12 +358,12 @@ public final class TcpFallback {
 		Set<MemberUri> members = this.isLogged ? Set.of() : members();
 		if (!members.isEmpty()) {
 			this.isLogged = true;
-			logger.warn(
-					"UDP appears to be blocked. Using TCP to reach {}{}. To fix this, open UDP port {} on "
-							+ "this node and the UDP ports of those members, in both directions. To keep using TCP, set"
-							+ " membership.transport=tcp (logged once)",
-					members.stream().limit(MAX_LOGGED_MEMBERS).toList(),
-					(members.size() > MAX_LOGGED_MEMBERS) ? " and others" : "", localAddress().getPort());
+			logger
+				.warn("UDP appears to be blocked. Using TCP to reach {}{}. To fix this, open UDP port {} on this node "
+						+ "and the UDP ports of those members, in both directions (logged once). A network that forbids "
+						+ "UDP needs membership.transport=tcp. See docs/configuration.md#tcp-fallback.",
+						members.stream().limit(MAX_LOGGED_MEMBERS).toList(),
+						(members.size() > MAX_LOGGED_MEMBERS) ? " and others" : "", localAddress().getPort());
 		}
 	}
 

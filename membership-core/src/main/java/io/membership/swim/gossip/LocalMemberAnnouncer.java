@@ -15,6 +15,7 @@ import io.membership.packet.PacketSizeValidator;
 import io.membership.packet.Payload;
 import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
+import io.membership.support.Advice;
 import io.membership.support.Backoff;
 import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
@@ -245,11 +246,12 @@ public final class LocalMemberAnnouncer {
 	 * packet may repeat it.
 	 */
 	private void logIrrefutable(Rumor rumor, Evidence evidence) {
-		this.irrefutableError
-			.log(Level.ERROR, "Member {} reports this node as {}, and this node cannot correct that status. The report "
-					+ "is probably forged or corrupt, because the version counter (incarnation) in the report is at "
-					+ "the maximum. Restart this node with a different host or port, and set "
-					+ "membership.encryption.key to authenticate packets", evidence.reporter(), rumor.status());
+		this.irrefutableError.log(Level.ERROR,
+				"Member {} reports this node as {}, and this node cannot correct that status. The report is "
+						+ "probably forged or corrupt, because the version counter (incarnation) in the report is at the "
+						+ "maximum. Restart this node with a different host or port. Without encryption, any host can "
+						+ "forge such a report. " + Advice.TURN_ON_ENCRYPTION,
+				evidence.reporter(), rumor.status());
 	}
 
 	/**

@@ -21,6 +21,7 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
+import io.membership.support.Advice;
 import io.membership.support.Backoff;
 import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
@@ -199,10 +200,10 @@ public final class MemberAdmission {
 		}
 		this.environment.observer().dropped(DropReason.OVERSIZED);
 		this.oversizedPayloadWarning
-			.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum "
-					+ "packet size: member={} bytes={} maxPacketSize={}. This node's copy of that metadata may "
-					+ "be missing or outdated. Set membership.max-packet-size to the same value on all members "
-					+ "(logged once)", rumor.uri(), rumor.payload().bytes(), maxPacketSize);
+			.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum packet "
+					+ "size: member={} bytes={} maxPacketSize={}. This node's copy of that metadata may be missing or "
+					+ "outdated. The members differ in membership.max-packet-size (logged once). " + Advice.PACKET_SIZE,
+					rumor.uri(), rumor.payload().bytes(), maxPacketSize);
 		return rumor.withoutPayload();
 	}
 
@@ -254,9 +255,10 @@ public final class MemberAdmission {
 				.addKeyValue("membership.uri", candidate.uri()::toString)
 				.addKeyValue("membership.status", candidate.status()::displayName)
 				.addKeyValue("membership.reason", DropReason.TOO_MANY_MEMBERS::displayName)
-				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. "
-						+ "Increase membership.max-members, or remove members (not logged again until the list "
-						+ "shrinks to 7/8 of the limit)", candidate.uri(), candidate.status(),
+				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. The "
+						+ "cluster has outgrown membership.max-members, or the list has members that do not exist (not "
+						+ "logged again until the list shrinks to 7/8 of the limit). "
+						+ "See docs/runbooks.md#membershiptoomanymembers.", candidate.uri(), candidate.status(),
 						this.options.get().maxMembers());
 		}
 		if (candidate.isGone()) {

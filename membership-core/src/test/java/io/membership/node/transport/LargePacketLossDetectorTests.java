@@ -50,8 +50,9 @@ class LargePacketLossDetectorTests {
 		requestRepeatedly(PING, LARGE, GOSSIP);
 		assertThat(this.log.messages()).containsExactly(
 				"Large packets to or from peer:3301 appear to be lost, although small packets arrive. The network's MTU is"
-						+ " probably too small. Lower membership.max-packet-size (maxPacketSize, currently 1472 bytes) on all members,"
-						+ " but keep the limit large enough for member metadata and events (logged at most every 10 min)");
+						+ " probably too small for membership.max-packet-size (maxPacketSize, currently 1472 bytes)."
+						+ " This is logged at most every 10 min."
+						+ " See docs/troubleshooting.md#a-member-is-declared-dead-after-its-metadata-has-grown.");
 	}
 
 	@Test

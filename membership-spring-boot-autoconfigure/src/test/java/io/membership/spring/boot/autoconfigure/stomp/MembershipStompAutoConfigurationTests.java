@@ -105,7 +105,7 @@ class MembershipStompAutoConfigurationTests {
 		assertFails(this.runner.withPropertyValues("spring.application.name="), "Set spring.application.name");
 		assertFails(this.runner.withPropertyValues("spring.application.name=" + "x".repeat(200)), "at most 177 bytes");
 		assertFails(this.runner.withPropertyValues("membership.messages.allow-unprotected=false"),
-				"Set membership.encryption.key");
+				"A new cluster only needs membership.encryption.key");
 		assertFails(this.runner.withPropertyValues("membership.transport=udp"), "Set membership.transport");
 		assertFails(this.runner.withPropertyValues("test.relay=true"), "Replace enableStompBrokerRelay");
 		assertFails(this.withoutBroker, "Add @EnableWebSocketMessageBroker");
