@@ -10,7 +10,8 @@ import java.util.function.IntConsumer;
 
 /**
  * Lets two threads add to a queue that starts or wakes its own worker, and checks how the
- * queue is drained. One thread adds the items 1 and 2. The other adds 3, and adds 4 as soon as 3 is taken.
+ * queue is drained. One thread adds the items 1 and 2. The other adds 3, and adds 4 as
+ * soon as 3 is taken.
  */
 public final class QueueRace {
 

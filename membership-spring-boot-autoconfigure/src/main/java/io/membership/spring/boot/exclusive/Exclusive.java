@@ -106,7 +106,8 @@ public @interface Exclusive {
 	 * The name of the job, which identifies it among the jobs of its lock. A job without
 	 * a name is identified by its bean and method, unless it is the only job of its lock
 	 * in the application. Set a name if a lock has several jobs, so that they keep their
-	 * runs when their methods are renamed. The name may contain property placeholders.
+	 * runs when their methods are renamed. Add the name in an earlier deployment than the
+	 * rename. The name may contain property placeholders.
 	 * @return the job's name, up to 200 characters, or an empty string
 	 */
 	String job() default "";
@@ -161,8 +162,9 @@ public @interface Exclusive {
 	 * The longest time that a run may take, such as {@code 10m} or {@code PT10M}. After
 	 * that time, its thread is interrupted, its open transactions are rolled back, it can
 	 * no longer commit, and the lock is free for later runs. A transaction that always
-	 * needs longer therefore never commits. The run is reported and is not repeated. A
-	 * call within a run under the same lock has that run's limit. The value may contain
+	 * needs longer therefore never commits, so choose a limit far above the time that the
+	 * largest backlog needs, or commit in steps. The run is reported and is not repeated.
+	 * A call within a run under the same lock has that run's limit. The value may contain
 	 * property placeholders.
 	 * <p>
 	 * The open transactions end in the database when the limit passes, except on H2. Any

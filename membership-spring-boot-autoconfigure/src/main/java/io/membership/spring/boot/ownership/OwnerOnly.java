@@ -22,10 +22,10 @@ import io.membership.Ownership;
  * <p>
  * <b>This is not a lock.</b> For a few seconds after an instance crashes, joins or is
  * disconnected, the job may have no owner or two owners. During a network partition each
- * side has an owner, unless {@code membership.ownership.minimum-members} is set to a
- * majority. A run that is due while there is no owner is not repeated later. If duplicate
- * runs are harmful, as with payments, use
- * {@link io.membership.spring.boot.exclusive.Exclusive}.
+ * side has an owner, unless {@code membership.ownership.minimum-members} is a majority of
+ * the peak number of instances, including the extra instances of a rolling deployment. A
+ * run that is due while there is no owner is not repeated later. If duplicate runs are
+ * harmful, as with payments, use {@link io.membership.spring.boot.exclusive.Exclusive}.
  * <p>
  * At startup, a call waits up to {@code membership.ownership.startup-timeout} for an
  * owner to be known. An event listener waits and runs on another thread, so that it does

@@ -43,7 +43,9 @@ public class MembershipExclusiveProperties {
 
 	/**
 	 * Name of the DataSource bean that holds the lock tables. Defaults to the only or
-	 * primary DataSource.
+	 * primary DataSource. A separate one must use the database of the jobs' transactions,
+	 * and be declared with "@Bean(defaultCandidate = false)", or Spring Boot no longer
+	 * creates the application's own.
 	 */
 	private @Nullable String dataSource;
 

@@ -19,8 +19,9 @@ public class MembershipOwnershipProperties {
 
 	/**
 	 * Minimum number of instances, including this one, that must be candidates for a job
-	 * before this instance can own it. Set it to a majority of the instances to prevent
-	 * split brain.
+	 * before this instance can own it. To prevent split brain, set it to a majority of
+	 * the peak number of instances, including the extra instances of a rolling
+	 * deployment.
 	 */
 	private int minimumMembers = 1;
 

@@ -244,8 +244,10 @@ final class EvictionEventPublisher {
 		logger.debug("An event with evictions was rejected, and will be retried", cause);
 		this.limitedAttempts++;
 		if (NodeState.isRunning(this.node) && ++this.rejections == ATTEMPTS_BEFORE_WARNING) {
-			this.delayWarning.warn("Evictions cannot be sent yet, so other instances keep stale values: caches={}. {}. "
-					+ "Still retrying. If the rate is too high, let the instances connect over TCP, or evict less often.",
+			this.delayWarning.warn(
+					"Evictions cannot be sent yet, so other instances keep stale values: caches={}. {}. Still "
+							+ "retrying. Without TCP, the instances can send far fewer evictions. "
+							+ "See docs/reference/caches.md#run-without-tcp.",
 					this.log.cachesAfter(position()), cause.getMessage());
 		}
 	}

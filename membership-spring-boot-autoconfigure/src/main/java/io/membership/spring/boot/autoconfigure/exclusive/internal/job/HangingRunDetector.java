@@ -74,10 +74,10 @@ public final class HangingRunDetector {
 		this.isHanging = millis > tolerance.toMillis();
 		if (this.isHanging && !this.isLogged) {
 			this.isLogged = true;
-			logger.warn(
-					"A run of an exclusive job may hang, because it has neither committed nor called Lease.isValid() for {} s: lock={}. "
-							+ "It keeps the lock. Set @Exclusive(timeLimit = ...) to say how long a run may take. {}",
-					(this.clock.millis() - this.progressAt) / 1000, this.lockName, describe(current.thread()));
+			logger.warn("A run of an exclusive job may hang, because it has neither committed nor called "
+					+ "Lease.isValid() for {} s: lock={}. It keeps the lock until it ends, or exceeds its time limit "
+					+ "if it has one. {}. " + JobAdvice.TIME_LIMIT, (this.clock.millis() - this.progressAt) / 1000,
+					this.lockName, describe(current.thread()));
 		}
 		return this.isHanging ? millis : 0;
 	}

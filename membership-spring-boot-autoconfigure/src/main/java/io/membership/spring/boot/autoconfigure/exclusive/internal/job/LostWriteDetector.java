@@ -34,7 +34,8 @@ public final class LostWriteDetector {
 
 	private static final Logger logger = LoggerFactory.getLogger(LostWriteDetector.class);
 
-	private static final String ADVICE = "In tests, exclude the tables for exclusive jobs from the cleanup. In production, use synchronous replication.";
+	private static final String ADVICE = "In tests, exclude the tables for exclusive jobs from the cleanup. In "
+			+ "production, only a synchronous standby prevents this. " + "See docs/job-database.md#database-failover.";
 
 	private final LockRegistry locks;
 

@@ -90,10 +90,10 @@ public final class RenamedJobGuard {
 		long since = this.skippedSince.computeIfAbsent(job, (key) -> this.clock.millis());
 		if (this.clock.millis() - since >= GRACE_MILLIS && this.reported.add(job)) {
 			lock.counter(RunRecorder.MISSED).increment();
-			logger
-				.warn("An exclusive job was skipped, because another instance has run its trigger time under another name: lock={} job={} otherJob={}. "
-						+ "That is correct if the job was renamed. If these are two jobs, start the skipped one through the membershipexclusive endpoint, and name both with @Exclusive(job = ...).",
-						lock.name(), job.definition().name(), other.name());
+			logger.warn("An exclusive job was skipped, because another instance has run its trigger time under another "
+					+ "name: lock={} job={} otherJob={}. That is correct if the job was renamed. If these are two "
+					+ "jobs, the skipped one has missed a run. " + JobAdvice.RENAMED_JOB, lock.name(),
+					job.definition().name(), other.name());
 		}
 	}
 

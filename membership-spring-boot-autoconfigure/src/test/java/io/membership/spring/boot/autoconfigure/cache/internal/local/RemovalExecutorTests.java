@@ -248,7 +248,7 @@ class RemovalExecutorTests {
 		endLoads();
 		this.watchdogTasks.forEach(Runnable::run);
 		assertThat(output).containsOnlyOnce(
-				"reads of the evicted key bypass the cache. Add a timeout to the code that loads the cached value. cache=stuck");
+				"reads of the evicted key cannot use the cache. cache=stuck. See docs/reference/caches.md#keep-loads-short.");
 	}
 
 	@Test

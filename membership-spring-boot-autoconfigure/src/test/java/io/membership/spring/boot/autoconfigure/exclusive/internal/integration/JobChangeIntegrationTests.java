@@ -310,9 +310,9 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	@Test
 	void runWithoutATransactionIsWarnedAbout(CapturedOutput output) {
 		Instance only = new Instance(Yearly.class);
-		assertThat(output).containsOnlyOnce("retries = 0");
+		assertThat(output).containsOnlyOnce("See docs/exclusive.md#writes-that-are-not-fenced.");
 		only.triggerScheduledTasks();
-		assertThat(output).contains("its writes can happen twice. Set @Exclusive(retries = 0)");
+		assertThat(output).contains("its writes can happen twice. See docs/exclusive.md#writes-that-are-not-fenced.");
 	}
 
 	@Test
