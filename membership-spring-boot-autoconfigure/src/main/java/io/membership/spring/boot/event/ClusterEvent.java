@@ -42,7 +42,8 @@ import org.springframework.context.ApplicationEventPublisher;
  * <p>
  * The type must be a record or a class with getters, and must not extend {@code
  * ApplicationEvent}. A receiver without a type for the event's name ignores the event. An
- * event can never make the receiver create an object of any other type.
+ * event cannot make the receiver create an object of any other type, unless Jackson's
+ * default typing or {@code @JsonTypeInfo(use = Id.CLASS)} lets the sender choose a class.
  * <p>
  * On other instances, the listeners run on a separate thread. If a listener throws an
  * exception there, the exception is logged and the next listener is called.

@@ -29,6 +29,9 @@ import org.springframework.core.ParameterizedTypeReference;
  * {@code List<Price>}, pass a {@link ParameterizedTypeReference} instead of a class. A
  * request has no declared type at its sender, so wrap a list of subtypes in a record.
  * <p>
+ * Jackson's default typing and {@code @JsonTypeInfo(use = Id.CLASS)} let the sender
+ * choose the class that the receiver creates. Use {@code Id.NAME} for subtypes.
+ * <p>
  * Do not block in a callback of a returned future. If all callbacks wait for other
  * replies, they never continue. Chain requests with {@code thenCompose} instead of
  * {@code join}.

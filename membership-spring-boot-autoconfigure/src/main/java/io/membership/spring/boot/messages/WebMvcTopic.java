@@ -11,6 +11,9 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  *     return this.prices.webMvc().sseEmitter();
  * }
  * </pre>
+ * <p>
+ * With JPA, set {@code spring.jpa.open-in-view=false}. Otherwise, each stream whose
+ * controller method uses JPA holds a database connection.
  */
 public interface WebMvcTopic {
 
