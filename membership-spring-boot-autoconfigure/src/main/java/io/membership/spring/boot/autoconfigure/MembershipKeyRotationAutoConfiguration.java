@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
 import io.membership.MessageException;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;
@@ -35,8 +36,9 @@ public final class MembershipKeyRotationAutoConfiguration {
 		catch (MessageException ex) {
 			throw new InvalidMembershipPropertyException("membership.encryption.allow-remote-rotation", "true",
 					"This node cannot receive messages from other members",
-					"Set 'membership.encryption.key' with the cipher aes-256-gcm, and do not set 'membership.transport'"
-							+ " to udp. Or remove 'membership.encryption.allow-remote-rotation'.",
+					"Remove 'membership.encryption.allow-remote-rotation'. It requires "
+							+ "'membership.encryption.key' with the cipher aes-256-gcm, and a 'membership.transport' "
+							+ "other than udp. " + SharedAdvice.CHANGE_CIPHER,
 					ex);
 		}
 		return responder;

@@ -42,7 +42,7 @@ class EncryptionRefreshTests {
 			Encryption encrypted = context.getBean(Membership.class).encryption();
 			assertThat(refresh(context)).isEqualTo(encrypted);
 			assertThat(output).contains("keeps its previous configuration: Property membership.encryption.key",
-					"'membership.encryption.cipher' to 'none'");
+					"'membership.encryption.cipher' is 'none'", "docs/security.md#change-the-cipher");
 			assertThat(refresh(context, "cipher=aes-256-gcm")).isEqualTo(encrypted);
 			assertThat(refresh(context, "keys=")).isEqualTo(encrypted);
 			assertThat(refresh(context, "key=")).isEqualTo(encrypted);

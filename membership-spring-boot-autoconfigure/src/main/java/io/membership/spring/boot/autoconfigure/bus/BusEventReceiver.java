@@ -95,10 +95,10 @@ final class BusEventReceiver extends PublishedEventReceiver {
 				RemoteApplicationEvent.class);
 		if (converted instanceof RemoteApplicationEvent remote) {
 			if (this.matcher.isFromSelf(remote) && !(remote instanceof AckRemoteApplicationEvent)) {
-				this.sameIdWarning.warn(
-						"Spring Cloud Bus ignores an event from {}, because both instances have the same"
-								+ " 'spring.cloud.bus.id' ({}). Give each instance a unique ID.",
-						event.origin(), this.matcher.getBusId());
+				this.sameIdWarning
+					.warn("Spring Cloud Bus ignores an event from {}, because both instances have the same "
+							+ "'spring.cloud.bus.id' ({}). Remove that property, so that each instance generates its "
+							+ "own ID.", event.origin(), this.matcher.getBusId());
 			}
 			if (refreshJson != null) {
 				this.rollingRefresh.perform(remote, this.consumer.obtain());

@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +47,8 @@ final class BusIdentityPublisher implements ApplicationListener<ContextRefreshed
 		}
 		catch (InvalidPayloadException ex) {
 			logger.warn("This instance's metadata ('membership.payload') is too full for its Spring Cloud Bus ID. "
-					+ "Rolling refreshes of other services will wait for this instance too, and concurrent refreshes "
-					+ "may overlap. Remove entries from 'membership.payload', or raise 'membership.max-packet-size' "
-					+ "on all members. Cause: {}", ex.getMessage());
+					+ "Rolling refreshes of other services will wait for this instance too, and concurrent "
+					+ "refreshes may overlap. Cause: {}. " + SharedAdvice.SHORTEN_METADATA, ex.getMessage());
 		}
 	}
 

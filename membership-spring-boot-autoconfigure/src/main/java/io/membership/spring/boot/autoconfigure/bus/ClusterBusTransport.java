@@ -6,6 +6,7 @@ import java.util.Set;
 import io.membership.EventRejectedException;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +24,11 @@ final class ClusterBusTransport {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterBusTransport.class);
 
-	static final String UNPROTECTED_MESSAGE = "Spring Cloud Bus does not use the cluster, because non-members could send"
-			+ " bus events. Configure all members to encrypt with aes-256-gcm and to accept no other cipher"
-			+ " ('membership.encryption'), or set '" + MembershipBusProperties.PREFIX + ".allow-unprotected' to true.";
+	static final String UNPROTECTED_MESSAGE = "Spring Cloud Bus does not use the cluster, because non-members could send bus events. "
+			+ "This node must encrypt with aes-256-gcm and accept no other cipher "
+			+ "('membership.encryption'). With '" + MembershipBusProperties.PREFIX
+			+ ".allow-unprotected', any host that reaches the port could reconfigure and stop instances. "
+			+ SharedAdvice.CHANGE_CIPHER;
 
 	private static final Set<MembershipCipher> AUTHENTICATED_CIPHERS = Set.of(MembershipCipher.AES_256_GCM);
 

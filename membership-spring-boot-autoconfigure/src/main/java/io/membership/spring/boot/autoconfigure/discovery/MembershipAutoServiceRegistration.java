@@ -6,6 +6,7 @@ import java.util.function.BiConsumer;
 import io.membership.InvalidPayloadException;
 import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,7 +90,8 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		catch (InvalidPayloadException ex) {
 			throw new InvalidMembershipPropertyException(MembershipDiscoveryProperties.PREFIX + ".metadata", null,
 					String.valueOf(ex.getMessage()),
-					"Shorten the metadata, or raise 'membership.max-packet-size' on all members.");
+					"Shorten the metadata in 'membership.discovery.metadata' or 'membership.payload'. "
+							+ SharedAdvice.METADATA_LIMIT);
 		}
 		setRunning(true);
 		this.lifecycles.forEach((lifecycle) -> lifecycle.postProcessAfterStartRegister(this.registration));

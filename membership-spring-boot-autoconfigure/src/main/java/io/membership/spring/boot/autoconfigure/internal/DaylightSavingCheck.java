@@ -40,7 +40,8 @@ public final class DaylightSavingCheck {
 
 	private static void warn(Method method, ZonedCronExpression expression) {
 		logger.warn("A scheduled job is skipped or runs twice when daylight saving time begins or ends: "
-				+ "method={}.{} cron='{}' zone={}. Set @Scheduled(zone = \"UTC\"), or choose a time outside the changeover.",
+				+ "method={}.{} cron='{}' zone={}. A time outside the changeover avoids that, and so does "
+				+ "the zone UTC, which shifts the job's local time. See docs/exclusive.md#daylight-saving-time.",
 				method.getDeclaringClass().getSimpleName(), method.getName(), expression.cron(), expression.zone());
 	}
 

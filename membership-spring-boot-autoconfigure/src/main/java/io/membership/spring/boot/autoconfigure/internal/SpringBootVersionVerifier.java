@@ -68,9 +68,9 @@ public final class SpringBootVersionVerifier
 
 		private static final long serialVersionUID = 1L;
 
-		private static final String ACTION = "Upgrade to Spring Boot 4.0 or later. To stay on this version, replace"
-				+ " the membership starters with io.membership:membership-core and declare a Membership bean, as"
-				+ " docs/plain-java.md describes. Setting membership.enabled=false does not skip this check.";
+		private static final String ACTION = "Upgrade to Spring Boot 4.0 or later. To stay on this version, replace the membership "
+				+ "starters with io.membership:membership-core and declare a Membership bean. Setting "
+				+ "membership.enabled=false does not skip this check. See docs/plain-java.md#spring-boot-3.";
 
 		private final String description;
 

@@ -62,7 +62,8 @@ class IneffectiveRetriesWarningTests {
 	@Test
 	void doesNotRecommendThePropertyThatRepeatsPosts(CapturedOutput output) {
 		check("retry.max-retries-on-next-service-instance=2");
-		assertThat(output).contains(WARNING, "docs/retries.md").doesNotContain("retry.enabled=true");
+		assertThat(output).contains(WARNING, "membership.discovery.safe-retries", "docs/retries.md#what-is-repeated")
+			.doesNotContain("retry.enabled=true");
 	}
 
 	@Test

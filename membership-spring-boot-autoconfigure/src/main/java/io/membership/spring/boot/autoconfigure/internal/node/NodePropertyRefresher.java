@@ -4,6 +4,7 @@ import io.membership.Encryption;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.IgnoredKeyCheck;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipOptionsFactory;
@@ -77,8 +78,8 @@ public final class NodePropertyRefresher {
 		if (endsEncryption && cipher != MembershipCipher.NONE) {
 			throw new InvalidMembershipPropertyException("membership.encryption.key", null,
 					"The refresh found no key, but this node is encrypted",
-					"Restore the key, and refresh again. To switch encryption off, set "
-							+ "'membership.encryption.cipher' to 'none'.");
+					"Restore the key, and refresh again. Encryption ends only if "
+							+ "'membership.encryption.cipher' is 'none'. " + SharedAdvice.CHANGE_CIPHER);
 		}
 	}
 

@@ -33,8 +33,10 @@ final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 	 */
 	private static final Pattern PORT = Pattern.compile("(?i)(?:\\bport[ :=]*|[\\w\\]]:)(\\d{1,5})\\b(?!:\\d|])");
 
-	private static final String REMEDY = "'membership.transport=udp' to keep the TCP port free, or set"
-			+ " 'membership.port' to a port that no server of the application uses.";
+	private static final String REMEDY = "'membership.port' to a port that no server of the application uses.";
+
+	private static final String UDP_ONLY = " 'membership.transport=udp' also keeps the TCP port free, but then messages"
+			+ " are not delivered and cache evictions are slower. See docs/security.md#ports-to-open.";
 
 	private final Environment environment;
 
@@ -56,8 +58,10 @@ final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 			.map((match) -> match.group(1))
 			.toList();
 		if (named.contains(port)) {
-			return new FailureAnalysis("A server of the application could not bind TCP port " + port
-					+ ", because the membership node of this application held it.", "Set " + REMEDY, failure);
+			return new FailureAnalysis(
+					"A server of the application could not bind TCP port " + port
+							+ ", because the membership node of this application held it.",
+					"Set " + REMEDY + UDP_ONLY, failure);
 		}
 		if (named.isEmpty()) {
 			return new FailureAnalysis(
@@ -65,7 +69,7 @@ final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 							+ " held TCP port " + port + ". The failure was: " + failure + ", caused by "
 							+ causes.get(causes.size() - 1),
 					"If the server uses port " + port + ", set " + REMEDY
-							+ " Otherwise, stop the process that uses the server's port.",
+							+ " Otherwise, stop the process that uses the server's port." + UDP_ONLY,
 					failure);
 		}
 		return null;

@@ -33,7 +33,8 @@ final class SocketBindFailureAnalyzer extends AbstractFailureAnalyzer<SocketBind
 				"UDP port " + cause.port() + " ('membership.port') could not be bound: " + reason + ".",
 				"Stop the process that uses the port, set 'membership.port' to another port (0 for any free port),"
 						+ " or set 'membership.port-auto-increment' to true to use the next free port."
-						+ (SPRING_TEST_PRESENT ? TEST_HINT : ""),
+						+ (SPRING_TEST_PRESENT ? TEST_HINT : "")
+						+ " A seed needs a fixed port. See docs/reference/members.md#run-several-nodes-on-a-host-or-none.",
 				cause);
 	}
 

@@ -177,7 +177,8 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 				? ", because it is read as a number, a boolean or null. Put the value in quotes."
 				: " from " + change.written() + " to '" + change.read() + "'. Put it in quotes: \"" + change.written()
 						+ "\".";
-		return subject + remedy + " If members must agree on it, note that running members use the changed text.";
+		return subject + remedy + " If members must agree on it, note that running members use the changed text. "
+				+ "See docs/configuration.md#quote-text-in-yaml.";
 	}
 
 }

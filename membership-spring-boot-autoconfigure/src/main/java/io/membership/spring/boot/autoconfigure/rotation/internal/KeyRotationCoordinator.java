@@ -13,6 +13,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRequest.Operation;
 import io.membership.support.MemberStatuses;
 
@@ -194,9 +195,8 @@ public final class KeyRotationCoordinator {
 			String listed = members.stream().limit(MAX_LISTED_MEMBERS).collect(Collectors.joining(", "))
 					+ ((members.size() > MAX_LISTED_MEMBERS) ? " and " + (members.size() - MAX_LISTED_MEMBERS) + " more"
 							: "");
-			throw new RotationRejectedException(reason + ": " + listed + ". No member was changed. " + remedy
-					+ ". Set 'force' to true to proceed anyway, which partitions the cluster until all members have"
-					+ " the same keys.");
+			throw new RotationRejectedException(reason + ": " + listed + ". No member was changed. " + remedy + ". "
+					+ SharedAdvice.FORCED_KEY_STEP);
 		}
 	}
 

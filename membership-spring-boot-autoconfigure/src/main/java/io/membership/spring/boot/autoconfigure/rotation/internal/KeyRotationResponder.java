@@ -87,9 +87,10 @@ public final class KeyRotationResponder implements AutoCloseable {
 
 	/** An operator would otherwise notice only when a restarted node cannot join. */
 	public static void warnThatKeyIsNotStored(String fingerprint) {
-		logger.warn("The installed encryption key is not stored: fingerprint={}. Once the cluster uses it, this node "
-				+ "cannot rejoin after a restart. Update membership.encryption.key or membership.encryption.keys too.",
-				fingerprint);
+		logger.warn("The installed encryption key is not stored: fingerprint={}. Once the cluster uses it, "
+				+ "this node cannot rejoin after a restart. Until the last step of the rotation, "
+				+ "membership.encryption.keys needs both the new and the old key. "
+				+ "See docs/security.md#rotate-with-the-endpoint.", fingerprint);
 	}
 
 	private RotationReply use(String fingerprint, MemberUri requester) {

@@ -20,6 +20,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.Subscription;
 import io.membership.packet.Hash64;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,10 +154,11 @@ public final class CallerZoneTracker implements MembershipListener, AutoCloseabl
 		}
 		catch (InvalidPayloadException ex) {
 			if (this.unpublished.isEmpty()) {
-				logger.warn("This instance's metadata ('membership.payload') is too full to list all the services "
-						+ "that it calls. Calls to the unlisted services are spread over all zones, without "
-						+ "zone-aware load balancing. Remove entries from 'membership.payload', or raise "
-						+ "'membership.max-packet-size' on all members. Cause: {}", ex.getMessage());
+				logger.warn(
+						"This instance's metadata ('membership.payload') is too full to list all the services "
+								+ "that it calls. Calls to the unlisted services are spread over all zones, without "
+								+ "zone-aware load balancing. Cause: {}. " + SharedAdvice.SHORTEN_METADATA,
+						ex.getMessage());
 			}
 		}
 		this.unpublished = services.stream()

@@ -52,10 +52,12 @@ final class IgnoredWeightsWarning {
 		}
 		this.lastChecked = instances;
 		if (weightsDiffer(instances) && this.finished.compareAndSet(false, true) && !hasDuplicates(instances)) {
-			logger.warn("Round robin ignores the weights of instances: service={} weights={}. Each instance gets "
-					+ "the same share of this application's calls, because weighted load balancing is not turned "
-					+ "on here. Set 'spring.cloud.loadbalancer.configurations' to 'weighted'. If that property "
-					+ "needs another value, set 'membership.discovery.warm-up', which also applies weights.",
+			logger.warn(
+					"Round robin ignores the weights of instances: service={} weights={}. Each instance gets "
+							+ "the same share of this application's calls, because weighted load balancing is not "
+							+ "turned on here. Weights apply if 'spring.cloud.loadbalancer.configurations' is "
+							+ "'weighted', or with a load balancing feature such as 'membership.discovery.warm-up'. "
+							+ "See docs/discovery.md#weights.",
 					this.service,
 					instances.stream()
 						.filter(MembershipServiceInstance.class::isInstance)

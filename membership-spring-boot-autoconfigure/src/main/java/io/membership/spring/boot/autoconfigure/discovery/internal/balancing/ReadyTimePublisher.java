@@ -11,6 +11,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings;
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,9 +79,8 @@ public final class ReadyTimePublisher implements ApplicationListener<Application
 		}
 		catch (InvalidPayloadException ex) {
 			logger.warn("This instance's metadata ('membership.payload') is too full to announce when warm-up "
-					+ "began. The instance may receive full traffic before it has warmed up. Remove entries "
-					+ "from 'membership.payload', or raise 'membership.max-packet-size' on all members. " + "Cause: {}",
-					ex.getMessage());
+					+ "began. The instance may receive full traffic before it has warmed up. Cause: {}. "
+					+ SharedAdvice.SHORTEN_METADATA, ex.getMessage());
 		}
 	}
 

@@ -7,6 +7,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipRegistration;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceRegistry;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +58,7 @@ public final class GrpcPortPublisher implements ApplicationListener<GrpcServerSt
 		catch (InvalidPayloadException ex) {
 			metadata.put(ServiceDescription.GRPC_PORT_KEY, null);
 			throw new InvalidMembershipPropertyException(PROPERTY, true, String.valueOf(ex.getMessage()),
-					"The gRPC port does not fit into this instance's metadata. "
-							+ "Shorten 'membership.payload', or raise 'membership.max-packet-size' on all members.");
+					"The gRPC port does not fit into this instance's metadata. " + SharedAdvice.SHORTEN_METADATA);
 		}
 	}
 

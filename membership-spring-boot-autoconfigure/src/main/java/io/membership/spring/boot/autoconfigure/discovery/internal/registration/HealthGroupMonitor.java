@@ -11,6 +11,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.HealthEntry;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,8 +96,7 @@ public final class HealthGroupMonitor extends BeforeOrAfterNodeLifecycle
 			}
 			catch (InvalidPayloadException ex) {
 				throw new InvalidMembershipPropertyException(HealthGroupCheck.PROPERTY, this.group,
-						String.valueOf(ex.getMessage()),
-						"Shorten the metadata, or raise 'membership.max-packet-size' on all members.");
+						String.valueOf(ex.getMessage()), SharedAdvice.SHORTEN_METADATA);
 			}
 			setRunning(true);
 			scheduleCheck(Duration.ZERO);

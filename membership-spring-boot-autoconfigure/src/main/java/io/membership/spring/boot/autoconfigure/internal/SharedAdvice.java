@@ -1,0 +1,34 @@
+package io.membership.spring.boot.autoconfigure.internal;
+
+/**
+ * The advice that ends several log messages and errors. A message gives at most one step,
+ * which is always safe, and names the section of the manual for a step that has
+ * conditions. These are compile-time constants, so that a test finds their links in the
+ * compiled classes.
+ */
+public final class SharedAdvice {
+
+	/** Names the conditions for larger packets, which a network can lose. */
+	public static final String METADATA_LIMIT = "See docs/troubleshooting.md#the-metadata-does-not-fit-into-a-packet.";
+
+	/** For an entry that a feature cannot add to the node's metadata. */
+	public static final String SHORTEN_METADATA = "Shorten the metadata that the application adds, such as "
+			+ "'membership.payload'. " + METADATA_LIMIT;
+
+	/** For a message whose reader may turn encryption on or off, or change the cipher. */
+	public static final String CHANGE_CIPHER = "A running cluster splits unless its encryption is changed in three stages. "
+			+ "See docs/security.md#change-the-cipher.";
+
+	/**
+	 * For a step of a key rotation that was rejected, because it would lock out members.
+	 */
+	public static final String FORCED_KEY_STEP = "The parameter 'force' skips this check, which can partition the cluster "
+			+ "until all members have the same keys. See docs/reference/endpoints.md#key-rotation-results.";
+
+	/** For the two warnings about server-sent event streams that occupy threads. */
+	public static final String BLOCKING_WRITES = "See docs/reference/messages.md#keep-slow-sse-clients-from-delaying-others.";
+
+	private SharedAdvice() {
+	}
+
+}
