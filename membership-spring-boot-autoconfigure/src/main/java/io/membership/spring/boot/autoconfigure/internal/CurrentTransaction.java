@@ -52,6 +52,14 @@ public final class CurrentTransaction {
 		return SPRING_TX_PRESENT && TransactionSynchronizationManager.isSynchronizationActive();
 	}
 
+	/**
+	 * Unlike {@link #exists}, this is still true in the callbacks after the completion,
+	 * during which a transaction keeps its connection.
+	 */
+	public static boolean holdsResources() {
+		return SPRING_TX_PRESENT && TransactionSynchronizationManager.isActualTransactionActive();
+	}
+
 	public static boolean isWritable() {
 		return exists() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
 	}

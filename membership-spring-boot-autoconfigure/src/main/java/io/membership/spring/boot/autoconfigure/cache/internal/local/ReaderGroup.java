@@ -15,8 +15,9 @@ import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTra
  * <p>
  * A group passes through these states:
  * <ol>
- * <li><em>Open.</em> A reader has begun to load. Further readers join as
- * {@link Role#WAITING}, and get the value from the provider.</li>
+ * <li><em>Open.</em> A reader has begun to load. Until that load ends, further readers
+ * join as {@link Role#WAITING}, and get the value from the provider. Later cache hits do
+ * not join, or the group of a hot key would never end.</li>
  * <li><em>Overtaken.</em> An eviction has made the load outdated. Its removal joins as
  * {@link Role#REMOVING}, and waits in {@link #awaitReaders}. Later readers no longer
  * join, and wait in {@link #awaitEnd}.</li>
@@ -86,6 +87,10 @@ final class ReaderGroup {
 		else if (isServed()) {
 			this.served = new CountDownLatch(1);
 		}
+	}
+
+	boolean isLoading() {
+		return this.members.values().stream().anyMatch((member) -> member.role() == Role.LOADING);
 	}
 
 	boolean isServed() {

@@ -2,6 +2,9 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.ReaderGroup.Role;
@@ -25,6 +28,8 @@ sealed class TrackedLoader {
 	private volatile boolean hasJoined;
 
 	private volatile boolean hasEnded;
+
+	private volatile boolean isCanceled;
 
 	TrackedLoader(EvictionBroadcastingCache cache, Object key) {
 		this.cache = cache;
@@ -50,6 +55,24 @@ sealed class TrackedLoader {
 		Load begun = Load.read(this.cache.loads().beginLookup());
 		this.load = begun;
 		return begun;
+	}
+
+	final <T> CompletableFuture<T> loadUnlessCanceled(Supplier<CompletableFuture<T>> valueLoader) {
+		if (this.isCanceled) {
+			throw new CancellationException("The read was canceled before its load began");
+		}
+		beginLoad();
+		return valueLoader.get();
+	}
+
+	/**
+	 * A map goes on with a load whose future is canceled, and the end of that load must
+	 * be seen. Canceling the copy therefore prevents only a load that has not begun.
+	 */
+	final <T> CompletableFuture<T> cancelableCopyOf(CompletableFuture<T> value) {
+		CompletableFuture<T> copy = value.copy();
+		Future<?> unused = copy.whenComplete((result, failure) -> this.isCanceled = copy.isCancelled());
+		return copy;
 	}
 
 	/** Must be called once the cache has returned the value, or has failed. */

@@ -23,6 +23,8 @@ import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.NoOpCache;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -65,7 +67,7 @@ class ReaderGroupTests {
 	@ValueSource(booleans = { true, false })
 	void readerThatWaitsGetsTheValueBeforeItIsRemoved(boolean isInBackground) {
 		Future<String> loading = read(this.cache, this.load::join);
-		Future<String> waiting = readBehindTheGate();
+		Future<String> waiting = readBehind(this.gate);
 		if (isInBackground) {
 			CacheChange eviction = new CacheChange(this.provider, new EvictionTarget("first", "prices", 1), null, null);
 			this.decoratorFactory.localEvictor().repeat(List.of(eviction), true, false);
@@ -83,10 +85,39 @@ class ReaderGroupTests {
 	}
 
 	@Test
-	void transactionLeavesItsTurnToAnotherThread() {
+	void cacheHitsDoNotProlongAGroupWhoseLoadHasEnded() {
 		Future<String> loading = read(this.cache, this.load::join);
-		Future<String> waiting = readBehindTheGate();
-		FailingCommitTransactionManager.run(null, () -> this.cache.evict(1));
+		Future<String> waiting = readBehind(this.gate);
+		this.load.complete("loaded");
+		assertThat(loading).succeedsWithin(PATIENCE);
+		CompletableFuture<Boolean> secondGate = new CompletableFuture<>();
+		Future<?> unused = readBehind(secondGate);
+		this.gate.complete(true);
+		assertThat(waiting).succeedsWithin(PATIENCE);
+		boolean isRunning = this.decoratorFactory.states().loads("prices").isRunningLoader();
+		secondGate.complete(true);
+		assertThat(isRunning).isFalse();
+	}
+
+	/** A transaction keeps its connection until its last callback has returned. */
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void transactionLeavesItsTurnToAnotherThread(boolean isAfterCompletion) {
+		Future<String> loading = read(this.cache, this.load::join);
+		Future<String> waiting = readBehind(this.gate);
+		FailingCommitTransactionManager.run(null, () -> {
+			if (isAfterCompletion) {
+				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+					@Override
+					public void afterCompletion(int status) {
+						ReaderGroupTests.this.cache.evict(1);
+					}
+				});
+			}
+			else {
+				this.cache.evict(1);
+			}
+		});
 		assertThat(this.provider.evictions).hasValue(0);
 		this.load.complete("old");
 		this.gate.complete(true);
@@ -138,8 +169,8 @@ class ReaderGroupTests {
 	}
 
 	/** Begins a read that has entered the cache, but has not looked up its key yet. */
-	private Future<String> readBehindTheGate() {
-		this.provider.beforeRead = this.gate;
+	private Future<String> readBehind(CompletableFuture<Boolean> closed) {
+		this.provider.beforeRead = closed;
 		Future<String> read = read(this.cache, () -> "loaded again");
 		this.provider.beforeRead = OPEN;
 		return read;
@@ -189,6 +220,11 @@ class ReaderGroupTests {
 				own.complete(super.get(key, valueLoader));
 			}
 			return (T) value.join();
+		}
+
+		@Override
+		public Object getNativeCache() {
+			throw new UnsupportedOperationException("Some providers reveal no native cache");
 		}
 
 		@Override
