@@ -9,6 +9,9 @@ public final class Advice {
 	/** The packet size must stay below the MTU, and be the same on all members. */
 	public static final String PACKET_SIZE = "See docs/troubleshooting.md#a-member-is-declared-dead-after-its-metadata-has-grown.";
 
+	/** Names the conditions for larger packets, which a network can lose. */
+	public static final String METADATA_LIMIT = "See docs/troubleshooting.md#the-metadata-does-not-fit-into-a-packet.";
+
 	/** A running cluster splits unless it turns encryption on in stages. */
 	public static final String TURN_ON_ENCRYPTION = "See docs/security.md#secure-a-cluster.";
 
@@ -33,7 +36,7 @@ public final class Advice {
 	 */
 	public static String packetSizeTooSmall(Exception cause) {
 		return "the packet size is too small for this node's metadata. Use a larger value if the network and all "
-				+ "members allow it, or else less metadata. Cause: " + cause.getMessage() + ". " + PACKET_SIZE;
+				+ "members allow it, or else less metadata. Cause: " + cause.getMessage() + ". " + METADATA_LIMIT;
 	}
 
 }

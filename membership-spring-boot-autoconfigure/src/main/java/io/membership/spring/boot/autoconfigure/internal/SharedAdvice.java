@@ -1,15 +1,16 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
+import io.membership.support.Advice;
+
 /**
  * The advice that ends several log messages and errors. A message gives at most one step,
  * which is always safe, and names the section of the manual for a step that has
- * conditions. These are compile-time constants, so that a test finds their links in the
- * compiled classes.
+ * conditions.
  */
 public final class SharedAdvice {
 
 	/** Names the conditions for larger packets, which a network can lose. */
-	public static final String METADATA_LIMIT = "See docs/troubleshooting.md#the-metadata-does-not-fit-into-a-packet.";
+	public static final String METADATA_LIMIT = Advice.METADATA_LIMIT;
 
 	/** For an entry that a feature cannot add to the node's metadata. */
 	public static final String SHORTEN_METADATA = "Shorten the metadata that the application adds, such as "
@@ -17,7 +18,7 @@ public final class SharedAdvice {
 
 	/** For a message whose reader may turn encryption on or off, or change the cipher. */
 	public static final String CHANGE_CIPHER = "A running cluster splits unless its encryption is changed in three stages. "
-			+ "See docs/security.md#change-the-cipher.";
+			+ Advice.CHANGE_CIPHER;
 
 	/**
 	 * For a step of a key rotation that was rejected, because it would lock out members.

@@ -5,6 +5,7 @@ import io.membership.SocketBindException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * An {@link AbstractFailureAnalyzer} that reports why the node could not bind its UDP
@@ -30,7 +31,8 @@ final class SocketBindFailureAnalyzer extends AbstractFailureAnalyzer<SocketBind
 					"Set 'membership.address' to an address of this host, or remove it to bind all addresses.", cause);
 		}
 		return new FailureAnalysis(
-				"UDP port " + cause.port() + " ('membership.port') could not be bound: " + reason + ".",
+				"UDP port " + cause.port() + " ('membership.port') could not be bound: "
+						+ StringUtils.trimTrailingCharacter(reason, '.') + ".",
 				"Stop the process that uses the port, set 'membership.port' to another port (0 for any free port),"
 						+ " or set 'membership.port-auto-increment' to true to use the next free port."
 						+ (SPRING_TEST_PRESENT ? TEST_HINT : "")
