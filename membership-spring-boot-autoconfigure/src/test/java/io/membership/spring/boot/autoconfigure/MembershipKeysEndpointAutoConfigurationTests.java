@@ -19,6 +19,7 @@ import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServic
 import org.springframework.boot.actuate.endpoint.jmx.JmxOperationParameter;
 import org.springframework.boot.actuate.endpoint.jmx.annotation.JmxEndpointDiscoverer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -80,7 +81,9 @@ class MembershipKeysEndpointAutoConfigurationTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "access.default=unrestricted", "enabled-by-default=true" })
 	void defaultForAllEndpointsEnablesTheEndpointUnlessItsOwnAccessIsNone(String property) {
-		ApplicationContextRunner open = this.contextRunner.withPropertyValues("management.endpoints." + property);
+		ApplicationContextRunner open = this.contextRunner.withPropertyValues("management.endpoints." + property)
+			.withInitializer(
+					(context) -> context.getEnvironment().setConversionService(new ApplicationConversionService()));
 		open.run((context) -> assertThat(context).hasSingleBean(MembershipKeysEndpoint.class));
 		open.withPropertyValues("management.endpoint.membershipkeys.access=none")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(MembershipKeysEndpoint.class));
