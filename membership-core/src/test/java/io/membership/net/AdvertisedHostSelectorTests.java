@@ -36,6 +36,16 @@ class AdvertisedHostSelectorTests {
 	}
 
 	@Test
+	void interfaceAvoidsASharedAddressOnLoopbackThatIsChosenByDefault() {
+		FakeAddressPlatform host = new FakeAddressPlatform().with("lo", "127.0.0.1")
+			.with("lo", "10.99.0.1")
+			.with("eth0", "10.1.0.1");
+		assertThat(LocalNetworkInterfaces.ownAddress(host.ownAddresses()))
+			.contains(FakeAddressPlatform.literal("10.99.0.1"));
+		assertThat(AdvertisedHostSelector.ofInterface("eth0").require(host)).isEqualTo("10.1.0.1");
+	}
+
+	@Test
 	void linkLocalAddressIsNotSelected() {
 		assertThat(AdvertisedHostSelector.ofInterface("eth3").find(this.machine.ownAddresses())).isEmpty();
 	}
