@@ -59,7 +59,8 @@ public final class AdvertisedRouteWarning {
 			logger
 				.warn("This node chose to advertise {}, but its host reaches the seeds from {}, and no member responds. "
 						+ "The advertised address may belong to another container network, a VPN or a virtual machine. "
-						+ "If the members cannot reach it, set {}", self.host(), sourceHost, setting);
+						+ "If the members cannot reach it, set {}. See docs/configuration.md#addresses.", self.host(),
+						sourceHost, setting);
 		}
 	}
 

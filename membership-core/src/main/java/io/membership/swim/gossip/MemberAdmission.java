@@ -21,7 +21,6 @@ import io.membership.MembershipOptions;
 import io.membership.ProbeResult;
 import io.membership.packet.Message;
 import io.membership.packet.Rumor;
-import io.membership.support.Advice;
 import io.membership.support.Backoff;
 import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
@@ -202,8 +201,9 @@ public final class MemberAdmission {
 		this.oversizedPayloadWarning
 			.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum packet "
 					+ "size: member={} bytes={} maxPacketSize={}. This node's copy of that metadata may be missing or "
-					+ "outdated. The members differ in membership.max-packet-size (logged once). " + Advice.PACKET_SIZE,
-					rumor.uri(), rumor.payload().bytes(), maxPacketSize);
+					+ "outdated. The members differ in membership.max-packet-size (logged once). "
+					+ "See docs/runbooks.md#membershipmessagetoolarge.", rumor.uri(), rumor.payload().bytes(),
+					maxPacketSize);
 		return rumor.withoutPayload();
 	}
 

@@ -72,8 +72,9 @@ final class SelfReachabilityCheck {
 				: "This node keeps running, but other members can join it only if they can reach that address.";
 		logger.warn("This node cannot reach its own advertised address {}. {} The address may be wrong, a "
 				+ "firewall may block it, or NAT loopback may be off. Check that membership.advertise.host "
-				+ "and membership.advertise.port lead to this node. Behind NAT, forward the UDP port and "
-				+ "enable NAT loopback (hairpinning).", self, consequence);
+				+ "and membership.advertise.port lead to this node. Behind NAT, the port must be "
+				+ "forwarded for UDP and TCP, with NAT loopback (hairpinning). See docs/configuration.md#addresses.",
+				self, consequence);
 	}
 
 }

@@ -45,7 +45,8 @@ public final class DataSourceResolver {
 			throw new InvalidMembershipPropertyException(property, name,
 					isNamed ? "No DataSource has this name"
 							: "This property is not set, and none of the DataSource beans is primary",
-					"Set '" + property + "' to one of " + names + ". Choose the database that all instances share.");
+					"Set '" + property + "' to one of " + names + ". Choose the database that all instances share."
+							+ " For exclusive jobs, it must be the database of the jobs' transactions.");
 		}
 		return Optional.of(beans.getBean(bean, DataSource.class));
 	}

@@ -26,6 +26,10 @@ public final class SharedAdvice {
 	public static final String FORCED_KEY_STEP = "The parameter 'force' skips this check, which can partition the cluster "
 			+ "until all members have the same keys. See docs/reference/endpoints.md#key-rotation-results.";
 
+	/** Follows a step that changes the value of {@code membership.cluster-name}. */
+	public static final String RENAMES_CLUSTER = " That renames the cluster, which splits a running one unless you do it in "
+			+ "three stages. See docs/security.md#rename-a-running-cluster.";
+
 	/** For the two warnings about server-sent event streams that occupy threads. */
 	public static final String BLOCKING_WRITES = "See docs/reference/messages.md#keep-slow-sse-clients-from-delaying-others.";
 

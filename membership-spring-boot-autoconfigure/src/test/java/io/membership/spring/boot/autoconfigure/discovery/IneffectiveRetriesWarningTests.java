@@ -62,7 +62,7 @@ class IneffectiveRetriesWarningTests {
 	@Test
 	void doesNotRecommendThePropertyThatRepeatsPosts(CapturedOutput output) {
 		check("retry.max-retries-on-next-service-instance=2");
-		assertThat(output).contains(WARNING, "membership.discovery.safe-retries", "docs/retries.md#what-is-repeated")
+		assertThat(output).contains(WARNING, "membership.discovery.safe-retries", "docs/retries.md#restclient")
 			.doesNotContain("retry.enabled=true");
 	}
 

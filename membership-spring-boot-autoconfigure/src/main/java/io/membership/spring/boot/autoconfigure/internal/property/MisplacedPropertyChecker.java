@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.property;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,8 @@ import org.springframework.core.env.PropertySource;
 final class MisplacedPropertyChecker {
 
 	private static final Logger logger = LoggerFactory.getLogger(MisplacedPropertyChecker.class);
+
+	private static final Pattern CLUSTER_NAME = Pattern.compile("(?i)membership[._]cluster[-_]?name");
 
 	/**
 	 * Matches the name of a misplaced property or environment variable. The matched text
@@ -57,8 +60,9 @@ final class MisplacedPropertyChecker {
 				&& !placeholders.isRead(name, source)) {
 			logger.warn(
 					"Property '{}' ({}) is ignored. Membership properties must start with 'membership', "
-							+ "without 'spring' in front. Rename it to '{}'.",
-					misplaced.group(1), location(name, source), misplaced.group(2));
+							+ "without 'spring' in front. Rename it to '{}'.{}",
+					misplaced.group(1), location(name, source), misplaced.group(2),
+					CLUSTER_NAME.matcher(misplaced.group(2)).matches() ? SharedAdvice.RENAMES_CLUSTER : "");
 		}
 	}
 

@@ -13,10 +13,10 @@ public final class JobAdvice {
 	static final String TIME_LIMIT = "See docs/exclusive.md#time-limit.";
 
 	/** A new run starts from the beginning, so the earlier work must be checked first. */
-	static final String INTERRUPTED_RUN = "See docs/runbooks.md#membershipjobinterrupted.";
+	public static final String INTERRUPTED_RUN = "See docs/runbooks.md#membershipjobinterrupted.";
 
 	/** The old job needs its name in an earlier deployment than the new one. */
-	static final String RENAMED_JOB = "See docs/exclusive.md#rename-reschedule-or-remove-a-job.";
+	public static final String RENAMED_JOB = "See docs/exclusive.md#rename-reschedule-or-remove-a-job.";
 
 	private JobAdvice() {
 	}

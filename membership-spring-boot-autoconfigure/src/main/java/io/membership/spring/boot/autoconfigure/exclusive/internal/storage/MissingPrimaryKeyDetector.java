@@ -76,8 +76,8 @@ public final class MissingPrimaryKeyDetector {
 	private String describe(Set<Table> damaged) {
 		return "Exclusive jobs cannot commit or may overlap, because tables lack their primary keys: tables="
 				+ damaged.stream().map(this::nameOf).toList()
-				+ ". The likely cause is pg_restore beside a running instance. Stop all instances and restore again, "
-				+ "or delete the duplicate rows and add the keys that are missing after the restore. On PostgreSQL: "
+				+ ". The likely cause is pg_restore beside a running instance. Delete the duplicate rows, and add the "
+				+ "missing keys. See docs/job-database.md#tables-and-upgrades. On PostgreSQL: "
 				+ damaged.stream().map((table) -> table.repair(nameOf(table))).collect(Collectors.joining(" "));
 	}
 
