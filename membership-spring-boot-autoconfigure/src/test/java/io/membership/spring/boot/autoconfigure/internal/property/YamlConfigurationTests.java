@@ -116,7 +116,13 @@ class YamlConfigurationTests {
 	void warnsAboutAPropertyBelowSpring(String yaml) throws IOException {
 		bind(yaml);
 		assertThat(this.output).contains("[test.yaml], line 2) is ignored", "Rename it to 'membership.encryption.key'")
-			.doesNotContain("hidden");
+			.doesNotContain("hidden", "renames the cluster");
+	}
+
+	@Test
+	void warnsThatMovingTheClusterNameRenamesTheCluster() throws IOException {
+		bind("spring:\n  membership.cluster-name: shop");
+		assertThat(this.output).contains("Rename it to 'membership.cluster-name'. That renames the cluster");
 	}
 
 	@Test
