@@ -215,11 +215,12 @@ class ReaderGroupTests {
 		public <T> T get(Object key, Callable<T> valueLoader) {
 			this.beforeRead.join();
 			CompletableFuture<Object> own = new CompletableFuture<>();
-			CompletableFuture<Object> value = this.values.computeIfAbsent(key, (any) -> own);
-			if (own.equals(value)) {
-				own.complete(super.get(key, valueLoader));
+			CompletableFuture<Object> shared = this.values.putIfAbsent(key, own);
+			if (shared != null) {
+				return (T) shared.join();
 			}
-			return (T) value.join();
+			own.complete(super.get(key, valueLoader));
+			return (T) own.join();
 		}
 
 		@Override
