@@ -41,13 +41,17 @@ class AdvertisedRouteWarningTests {
 	void addressWithoutANetworkIsSuggestedAsTheHost() {
 		this.network = Optional.empty();
 		this.warning.check(ON_VPN, List.of(SEED));
-		assertThat(this.log.messages()).singleElement().asString().endsWith("membership.advertise.host=192.0.2.7");
+		assertThat(this.log.messages()).singleElement()
+			.asString()
+			.endsWith("membership.advertise.host=192.0.2.7. See docs/configuration.md#addresses.");
 	}
 
 	@Test
 	void networkThatContainsTheAdvertisedAddressIsNotSuggested() {
 		this.warning.check(MemberUri.of("192.0.2.8", 3301), List.of(SEED));
-		assertThat(this.log.messages()).singleElement().asString().endsWith("membership.advertise.host=192.0.2.7");
+		assertThat(this.log.messages()).singleElement()
+			.asString()
+			.endsWith("membership.advertise.host=192.0.2.7. See docs/configuration.md#addresses.");
 	}
 
 	@Test
