@@ -17,6 +17,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        step: [lint, default, slow, races, jdk25, faults]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,14 +35,17 @@ jobs:
           cache: maven
       # .ci/programs installs MySQL with micromamba
       - uses: mamba-org/setup-micromamba@v2
+        if: matrix.step == 'slow'
         with:
           init-shell: none
       # The fault injection tests need root to create network namespaces. MAVEN_OPTS makes root use the cached
       # repository in the runner's home directory.
-      - name: Run all tests
+      - name: Run ${{ matrix.step }}
+        env:
+          STEP: ${{ matrix.step }}
         run: >-
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64"
-          "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
+          "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "$STEP"
       - name: Restore file ownership for the cache and the reports
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" "$HOME/.m2" .
@@ -46,7 +53,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.step }}
           path: "**/target/*-reports/"
 
   # Uses each system's default shell, which is PowerShell on Windows
