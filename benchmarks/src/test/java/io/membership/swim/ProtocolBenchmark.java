@@ -91,13 +91,13 @@ public class ProtocolBenchmark {
 	private byte[] answer(SwimProtocol protocol, byte[] packet) {
 		PacketDecodeResult.Success decoded = (PacketDecodeResult.Success) this.environment.codec()
 			.decode(packet, packet.length);
-		protocol.inbox().receive(decoded.message());
+		protocol.messageReceiver().receive(decoded.message());
 		return this.environment.lastSent();
 	}
 
 	@Benchmark
 	public void mergeOldNews() {
-		this.extended.inbox().receive(this.known);
+		this.extended.messageReceiver().receive(this.known);
 	}
 
 	/**
@@ -107,7 +107,7 @@ public class ProtocolBenchmark {
 	@Benchmark
 	public void mergeNews() {
 		this.incarnation++;
-		this.extended.inbox()
+		this.extended.messageReceiver()
 			.receive(new Message.Gossip(RumorFixtures.uri(1),
 					RumorFixtures.some(this.members, RumorFixtures.RUMORS, this.incarnation)));
 	}

@@ -434,7 +434,7 @@ class AntiEntropyTests {
 			node().begin();
 			cluster().advance(MOMENT);
 			int before = cluster().packetCount();
-			node().protocol().inbox().receive(new Message.SyncRequest(null, List.of(alive(3)), List.of()));
+			node().protocol().messageReceiver().receive(new Message.SyncRequest(null, List.of(alive(3)), List.of()));
 			assertThat(List.of(node().member(uri(3)) != null, cluster().packetCount() - before)).containsExactly(true,
 					0);
 		}

@@ -148,7 +148,7 @@ class ErrorRecoveryTests {
 	}
 
 	private void receive(Rumor... rumors) {
-		this.protocol.inbox().receive(new Message.Leave(PEER, List.of(rumors)));
+		this.protocol.messageReceiver().receive(new Message.Leave(PEER, List.of(rumors)));
 	}
 
 	/**

@@ -71,7 +71,7 @@ class MessageTypeCoverageTests {
 	@MethodSource("messages")
 	void isDroppedAsUnknownIfItRequiresADisabledExtension(Message message) {
 		this.node.protocol().setOptions(MembershipOptions.REFERENCE);
-		this.node.protocol().inbox().receive(message);
+		this.node.protocol().messageReceiver().receive(message);
 		List<Class<?>> baseTypes = List.of(Message.Ping.class, Message.Ack.class, Message.SyncRequest.class,
 				Message.SyncAck.class, Message.Leave.class, Message.Lifeline.class);
 		assertThat(this.node.environment().counts().dropped().contains(DropReason.UNKNOWN_TYPE))

@@ -140,7 +140,7 @@ class RemoteStateLimitsTests {
 	}
 
 	private void receive(Rumor... rumors) {
-		this.node.protocol().inbox().receive(new Message.Gossip(uri(2), List.of(rumors)));
+		this.node.protocol().messageReceiver().receive(new Message.Gossip(uri(2), List.of(rumors)));
 	}
 
 }

@@ -153,7 +153,7 @@ class SwimProtocolTests {
 		@Test
 		void withoutSenderIsCountedAndNotAnswered() {
 			int before = cluster().packetCount();
-			node().protocol().inbox().receive(new Message.Ping(null, probe(Map.of()), List.of()));
+			node().protocol().messageReceiver().receive(new Message.Ping(null, probe(Map.of()), List.of()));
 			assertThat(List.of(cluster().packetCount() - before, dropped())).containsExactly(0,
 					List.of(DropReason.INCOMPLETE));
 		}
@@ -211,14 +211,14 @@ class SwimProtocolTests {
 
 		@Test
 		void ofAMessageOfUnknownTypeAreApplied() {
-			node().protocol().inbox().receive(new Message.Unknown(peer().uri(), List.of(alive(7))));
+			node().protocol().messageReceiver().receive(new Message.Unknown(peer().uri(), List.of(alive(7))));
 			assertThat(node().member(uri(7))).isNotNull();
 		}
 
 		@Test
 		void ofAMessageOfUnknownTypeAreNotAnswered() {
 			int before = cluster().packetCount();
-			node().protocol().inbox().receive(new Message.Unknown(peer().uri(), List.of(alive(7))));
+			node().protocol().messageReceiver().receive(new Message.Unknown(peer().uri(), List.of(alive(7))));
 			assertThat(List.of(cluster().packetCount() - before, dropped())).containsExactly(0,
 					List.of(DropReason.UNKNOWN_TYPE));
 		}

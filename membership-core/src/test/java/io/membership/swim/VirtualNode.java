@@ -75,12 +75,12 @@ public final class VirtualNode implements VirtualSwimCluster.Endpoint {
 
 	@Override
 	public void receive(byte[] packet, MemberUri from) {
-		PacketDecodeResult decoded = this.protocol.inbox().isOversized(packet.length)
+		PacketDecodeResult decoded = this.protocol.messageReceiver().isOversized(packet.length)
 				? new PacketDecodeResult.Dropped(DropReason.OVERSIZED)
 				: this.environment.codec().decode(packet, packet.length);
 		if (decoded instanceof PacketDecodeResult.Success understood) {
-			this.protocol.inbox().recordReceivedBytes(understood.message().sender(), packet.length);
-			this.protocol.inbox().receive(understood.message());
+			this.protocol.messageReceiver().recordReceivedBytes(understood.message().sender(), packet.length);
+			this.protocol.messageReceiver().receive(understood.message());
 		}
 		else {
 			this.protocol.receiveUnreadable(from);

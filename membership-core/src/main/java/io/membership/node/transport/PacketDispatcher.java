@@ -64,10 +64,10 @@ public final class PacketDispatcher {
 		}
 		this.addressLearner.learn(message, from, self);
 		if (self.equals(message.sender()) && from.getPort() != 0) {
-			this.protocol.get().inbox().receiveFromOwnUri(message, MemberUri.of(from), length);
+			this.protocol.get().messageReceiver().receiveFromOwnUri(message, MemberUri.of(from), length);
 		}
 		else {
-			this.protocol.get().inbox().receive(message);
+			this.protocol.get().messageReceiver().receive(message);
 		}
 		if (message instanceof Message.Lifeline lifeline) {
 			this.lifelines.receive(lifeline);

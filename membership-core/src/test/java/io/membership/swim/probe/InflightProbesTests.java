@@ -221,7 +221,7 @@ class InflightProbesTests {
 	}
 
 	private void answer(PendingPing probe) {
-		this.protocol.inbox().receive(new Message.Ack(probe.target(), probe.data(), List.of()));
+		this.protocol.messageReceiver().receive(new Message.Ack(probe.target(), probe.data(), List.of()));
 	}
 
 }

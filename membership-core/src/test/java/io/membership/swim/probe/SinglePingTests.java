@@ -62,9 +62,9 @@ class SinglePingTests {
 	void requestedPingAwaitsTheStateOfItsTarget() {
 		ProbeData answer = send(Purpose.REQUESTED).data()
 			.with(ProbeData.TARGET_ANNOUNCEMENT, new CapabilityAnnouncement(0, null, 0).toValue());
-		this.protocol.inbox().receive(new Message.Ack(TARGET, answer, List.of()));
+		this.protocol.messageReceiver().receive(new Message.Ack(TARGET, answer, List.of()));
 		assertThat(this.results).isEmpty();
-		this.protocol.inbox().receive(new Message.Ack(TARGET, answer, List.of(alive(2))));
+		this.protocol.messageReceiver().receive(new Message.Ack(TARGET, answer, List.of(alive(2))));
 		assertThat(this.results).containsExactly(new ProbeResult.Alive(Duration.ZERO));
 	}
 
@@ -91,7 +91,7 @@ class SinglePingTests {
 		assertThat(this.pinged).containsExactly(TARGET);
 		assertThat(ping.isCompleted()).as("ends by itself").isTrue();
 		this.probes.timeOut(ping);
-		this.protocol.inbox().receive(new Message.Ack(TARGET, ping.data(), List.of()));
+		this.protocol.messageReceiver().receive(new Message.Ack(TARGET, ping.data(), List.of()));
 		assertThat(this.results).containsExactly(new ProbeResult.NoResponse());
 	}
 
