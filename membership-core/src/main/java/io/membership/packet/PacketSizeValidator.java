@@ -43,12 +43,12 @@ public final class PacketSizeValidator {
 		Rumor rumorAboutPeer = new Rumor(peer, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, null, Short.MAX_VALUE);
 		int capacity = format.capacity(options.maxPacketSize());
 		int keys = (capacity < options.maxPacketSize()) ? Encryption.MOST_KEYS : 0;
-		RumorExtensionFields supplement = TarantoolMode.isEnabled(options) ? RumorExtensionFields.NONE
+		RumorExtensionFields extensionFields = TarantoolMode.isEnabled(options) ? RumorExtensionFields.NONE
 				: RumorExtensionFields.ofSelf(Byte.MAX_VALUE, RumorExtensionFields.MAX_BOOT_ID)
 					.withKeys(Collections.nCopies(keys, -1))
 					.withAddress(-1);
 		Rumor rumorAboutSelf = new Rumor(uri, MemberStatus.ALIVE, Rumor.MAX_INCARNATION, payload, Short.MAX_VALUE,
-				supplement);
+				extensionFields);
 		ProbeData data = new ProbeData(peer, uri, Long.MAX_VALUE, Long.MAX_VALUE, largestAnnouncements(options));
 		check("payload", new Message.Ack(uri, data, List.of(rumorAboutPeer, rumorAboutSelf)), format, options);
 	}

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  * <p>
  * A <em>boot id</em> is a random number that identifies the member's process. The boot id
- * is normally part of {@code supplement}. Table entries keep it in {@code separateBootId}
- * instead, so that many members can share one {@code supplement} instance.
+ * is normally part of {@code extensionFields}. Table entries keep it in
+ * {@code separateBootId} instead, so that many members can share one
+ * {@code extensionFields} instance.
  *
  * @param uri the member
  * @param status the member's status
@@ -28,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * @param timeToLive how many more times the recipient should retransmit the rumor. The
  * type is {@code double} because a newly started Tarantool node sends −∞. The value is
  * unused in push-pull entries, and is 0 in table entries.
- * @param supplement the fields that this library adds to Tarantool's format
- * @param separateBootId the boot id as an unsigned number, or 0 if {@code supplement}
- * holds the boot id
+ * @param extensionFields the fields that this library adds to Tarantool's format
+ * @param separateBootId the boot id as an unsigned number, or 0 if
+ * {@code extensionFields} holds the boot id
  */
 public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
-		RumorExtensionFields supplement, int separateBootId) {
+		RumorExtensionFields extensionFields, int separateBootId) {
 
 	/**
 	 * The maximum incarnation. Tarantool's Lua numbers cannot represent larger integers
@@ -47,18 +48,18 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	private static final int URI_OVERHEAD_BYTES = 64;
 
 	/**
-	 * Creates a rumor with a supplement (the fields that this library adds to Tarantool's
-	 * format).
+	 * Creates a rumor with extension fields (the fields that this library adds to
+	 * Tarantool's format).
 	 * @param uri the member
 	 * @param status the member's status
 	 * @param incarnation the member's incarnation
 	 * @param payload the member's payload, or {@code null}
 	 * @param timeToLive the number of remaining retransmissions
-	 * @param supplement the additional fields, including the boot id
+	 * @param extensionFields the additional fields, including the boot id
 	 */
 	public Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nullable Payload payload, double timeToLive,
-			RumorExtensionFields supplement) {
-		this(uri, status, incarnation, payload, timeToLive, supplement, 0);
+			RumorExtensionFields extensionFields) {
+		this(uri, status, incarnation, payload, timeToLive, extensionFields, 0);
 	}
 
 	/**
@@ -101,7 +102,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * and names members that received an ICMP port unreachable error for that member.
 	 */
 	public boolean isCrashReport() {
-		return this.status == MemberStatus.DEAD && !this.supplement.refused().isEmpty();
+		return this.status == MemberStatus.DEAD && !this.extensionFields.refused().isEmpty();
 	}
 
 	public boolean isAlive() {
@@ -119,7 +120,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 
 	/**
 	 * Creates a rumor about the same member and incarnation, with a different status. The
-	 * new rumor has no payload and no supplement.
+	 * new rumor has no payload and no extension fields.
 	 * @return the new rumor
 	 */
 	public Rumor as(MemberStatus newStatus) {
@@ -139,35 +140,35 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 * @return 1 to 2<sup>32</sup>−1, or {@link RumorExtensionFields#UNKNOWN}
 	 */
 	public long bootId() {
-		return (this.separateBootId != 0) ? Integer.toUnsignedLong(this.separateBootId) : this.supplement.bootId();
+		return (this.separateBootId != 0) ? Integer.toUnsignedLong(this.separateBootId) : this.extensionFields.bootId();
 	}
 
 	/**
-	 * Returns whether this rumor has the given supplement. The IP addresses in the two
-	 * supplements are not compared. The boot ids are compared, even if this rumor stores
-	 * its boot id in {@link #separateBootId()}.
-	 * @param other the supplement to compare
-	 * @return {@code true} if the supplements match
+	 * Returns whether this rumor has the given extension fields. Their IP addresses are
+	 * not compared. The boot ids are compared, even if this rumor stores its boot id in
+	 * {@link #separateBootId()}.
+	 * @param other the extension fields to compare
+	 * @return {@code true} if the extension fields match
 	 */
 	public boolean hasExtensionFields(RumorExtensionFields other) {
-		return this.supplement.equalsIgnoringProcess(other) && bootId() == other.bootId();
+		return this.extensionFields.equalsIgnoringProcess(other) && bootId() == other.bootId();
 	}
 
 	/**
 	 * Merges this rumor into the member's previous table entry and returns the new entry.
 	 * Fields that this rumor omits keep their previous values.
 	 * @param previous the previous entry, or {@code null}
-	 * @param interner lets entries with equal supplements share one instance
+	 * @param interner lets entries with equal extension fields share one instance
 	 */
 	// The identity check tells whether this rumor already holds the shared instance
 	@SuppressWarnings("ReferenceEquality")
 	public Rumor mergeInto(@Nullable Rumor previous, ExtensionFieldsInterner interner) {
 		Payload newest = (this.payload != null || previous == null) ? this.payload : previous.payload;
-		RumorExtensionFields retained = interner.intern(
-				this.supplement.retainedFields((previous != null) ? previous.supplement : RumorExtensionFields.NONE));
+		RumorExtensionFields retained = interner.intern(this.extensionFields
+			.retainedFields((previous != null) ? previous.extensionFields : RumorExtensionFields.NONE));
 		long bootId = (bootId() != RumorExtensionFields.UNKNOWN || previous == null) ? bootId() : previous.bootId();
 		int separate = (bootId != RumorExtensionFields.UNKNOWN) ? (int) bootId : 0;
-		return (newest == this.payload && this.timeToLive == 0 && retained == this.supplement
+		return (newest == this.payload && this.timeToLive == 0 && retained == this.extensionFields
 				&& separate == this.separateBootId) ? this
 						: new Rumor(this.uri, this.status, this.incarnation, newest, 0, retained, separate);
 	}
@@ -178,7 +179,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 */
 	public int bytes() {
 		int bytes = OVERHEAD_BYTES + this.uri.length() + ((this.payload != null) ? this.payload.bytes() : 0);
-		return bytes + bytesOf(this.supplement.suspectedBy()) + bytesOf(this.supplement.refused());
+		return bytes + bytesOf(this.extensionFields.suspectedBy()) + bytesOf(this.extensionFields.refused());
 	}
 
 	/**
@@ -198,7 +199,7 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	}
 
 	public Rumor withPayload(@Nullable Payload newPayload) {
-		return new Rumor(this.uri, this.status, this.incarnation, newPayload, this.timeToLive, this.supplement,
+		return new Rumor(this.uri, this.status, this.incarnation, newPayload, this.timeToLive, this.extensionFields,
 				this.separateBootId);
 	}
 
@@ -208,34 +209,34 @@ public record Rumor(MemberUri uri, MemberStatus status, long incarnation, @Nulla
 	 */
 	public Rumor withBootId(long bootId) {
 		return new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive,
-				this.supplement.withoutBootId(), (bootId != RumorExtensionFields.UNKNOWN) ? (int) bootId : 0);
+				this.extensionFields.withoutBootId(), (bootId != RumorExtensionFields.UNKNOWN) ? (int) bootId : 0);
 	}
 
 	public Rumor withTimeToLive(double timeToLive) {
 		return (timeToLive == this.timeToLive) ? this : new Rumor(this.uri, this.status, this.incarnation, this.payload,
-				timeToLive, this.supplement, this.separateBootId);
+				timeToLive, this.extensionFields, this.separateBootId);
 	}
 
 	public Rumor withIncarnation(long incarnation) {
-		return new Rumor(this.uri, this.status, incarnation, this.payload, this.timeToLive, this.supplement,
+		return new Rumor(this.uri, this.status, incarnation, this.payload, this.timeToLive, this.extensionFields,
 				this.separateBootId);
 	}
 
-	public Rumor with(RumorExtensionFields supplement) {
-		return hasExtensionFields(supplement) ? this
-				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, supplement);
+	public Rumor with(RumorExtensionFields extensionFields) {
+		return hasExtensionFields(extensionFields) ? this
+				: new Rumor(this.uri, this.status, this.incarnation, this.payload, this.timeToLive, extensionFields);
 	}
 
 	/**
 	 * Compares two rumors. Equal boot ids match even if one is stored in {@code
-	 * supplement} and the other in {@code separateBootId}.
+	 * extensionFields} and the other in {@code separateBootId}.
 	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return other instanceof Rumor that && this.uri.equals(that.uri) && this.status == that.status
 				&& this.incarnation == that.incarnation && Objects.equals(this.payload, that.payload)
 				&& Double.compare(this.timeToLive, that.timeToLive) == 0
-				&& this.supplement.equalsIgnoringProcess(that.supplement) && bootId() == that.bootId();
+				&& this.extensionFields.equalsIgnoringProcess(that.extensionFields) && bootId() == that.bootId();
 	}
 
 	@Override

@@ -45,7 +45,7 @@ public final class RumorExtensionFields {
 	private final int address;
 
 	/**
-	 * Creates a supplement.
+	 * Creates the extension fields of a rumor.
 	 * @param capabilities the subject's capability bits, or {@link #UNKNOWN}
 	 * @param bootId the random id of the subject's process, 1 to 2<sup>32</sup>−1; any
 	 * other value means {@link #UNKNOWN}
@@ -72,7 +72,7 @@ public final class RumorExtensionFields {
 	 * Creates the fields that an alive member announces about itself.
 	 * @param capabilities the member's capability bits
 	 * @param bootId the member's boot id, or {@link #UNKNOWN}
-	 * @return the supplement
+	 * @return the extension fields
 	 */
 	public static RumorExtensionFields ofSelf(int capabilities, long bootId) {
 		return new RumorExtensionFields(capabilities, bootId, List.of(), List.of(), List.of());
@@ -103,7 +103,7 @@ public final class RumorExtensionFields {
 	 * Creates the fields of a rumor about a suspect or dead member.
 	 * @param suspectedBy the members that suspect the subject after a failed probe
 	 * @param refused the suspecting members that received ICMP port unreachable
-	 * @return the supplement
+	 * @return the extension fields
 	 */
 	public static RumorExtensionFields ofSuspicion(List<MemberUri> suspectedBy, List<MemberUri> refused) {
 		return new RumorExtensionFields(UNKNOWN, UNKNOWN, suspectedBy, refused, List.of());
@@ -118,9 +118,9 @@ public final class RumorExtensionFields {
 	}
 
 	/**
-	 * Returns the boot id that is stored in this supplement, or {@link #UNKNOWN}. Prefer
+	 * Returns the boot id that is stored in this instance, or {@link #UNKNOWN}. Prefer
 	 * {@link Rumor#bootId()}. A rumor in the member table stores the boot id in a field
-	 * of its own, and not in its supplement. This method cannot see that field.
+	 * of its own, and not in its extension fields. This method cannot see that field.
 	 */
 	long bootId() {
 		return (this.bootId != 0) ? Integer.toUnsignedLong(this.bootId) : UNKNOWN;
@@ -159,11 +159,11 @@ public final class RumorExtensionFields {
 	}
 
 	/**
-	 * Returns a supplement with the fields that the member table keeps. These fields are
-	 * the capabilities and the encryption key fingerprints. If this supplement omits one
-	 * of these fields, the value comes from {@code previous}. The table entry stores the
-	 * boot id outside its supplement; see {@link Rumor#bootId()}.
-	 * @param previous the supplement of the member's previous table entry
+	 * Returns an instance with the fields that the member table keeps. These fields are
+	 * the capabilities and the encryption key fingerprints. If this instance omits one of
+	 * these fields, the value comes from {@code previous}. The table entry stores the
+	 * boot id outside its extension fields; see {@link Rumor#bootId()}.
+	 * @param previous the extension fields of the member's previous table entry
 	 */
 	RumorExtensionFields retainedFields(RumorExtensionFields previous) {
 		boolean complete = previous.equals(NONE) || (this.capabilities != UNKNOWN && this.bootId != 0);

@@ -40,18 +40,18 @@ final class RumorExtensionFieldsCodec {
 	}
 
 	static void write(Rumor rumor, MessagePackOutput out) {
-		RumorExtensionFields supplement = rumor.supplement();
-		boolean capabilities = supplement.capabilities() != RumorExtensionFields.UNKNOWN;
+		RumorExtensionFields extensionFields = rumor.extensionFields();
+		boolean capabilities = extensionFields.capabilities() != RumorExtensionFields.UNKNOWN;
 		boolean bootId = rumor.bootId() != RumorExtensionFields.UNKNOWN;
-		boolean suspectingMembers = !supplement.suspectedBy().isEmpty();
-		boolean refused = !supplement.refused().isEmpty();
-		boolean keys = !supplement.keys().isEmpty();
-		boolean address = supplement.address() != 0;
+		boolean suspectingMembers = !extensionFields.suspectedBy().isEmpty();
+		boolean refused = !extensionFields.refused().isEmpty();
+		boolean keys = !extensionFields.keys().isEmpty();
+		boolean address = extensionFields.address() != 0;
 		out.mapHeader((capabilities ? 1 : 0) + (bootId ? 1 : 0) + (suspectingMembers ? 1 : 0) + (refused ? 1 : 0)
 				+ (keys ? 1 : 0) + (address ? 1 : 0));
 		if (capabilities) {
 			out.integer(CAPABILITIES);
-			out.integer(supplement.capabilities());
+			out.integer(extensionFields.capabilities());
 		}
 		if (bootId) {
 			out.integer(BOOT_ID);
@@ -59,20 +59,20 @@ final class RumorExtensionFieldsCodec {
 		}
 		if (suspectingMembers) {
 			out.integer(SUSPECTING_MEMBERS);
-			uris(supplement.suspectedBy(), out);
+			uris(extensionFields.suspectedBy(), out);
 		}
 		if (refused) {
 			out.integer(REFUSED);
-			uris(supplement.refused(), out);
+			uris(extensionFields.refused(), out);
 		}
 		if (keys) {
 			out.integer(KEYS);
-			out.arrayHeader(supplement.keys().size());
-			supplement.keys().forEach((key) -> out.integer(Integer.toUnsignedLong(key)));
+			out.arrayHeader(extensionFields.keys().size());
+			extensionFields.keys().forEach((key) -> out.integer(Integer.toUnsignedLong(key)));
 		}
 		if (address) {
 			out.integer(ADDRESS);
-			out.integer(Integer.toUnsignedLong(supplement.address()));
+			out.integer(Integer.toUnsignedLong(extensionFields.address()));
 		}
 	}
 
@@ -104,9 +104,9 @@ final class RumorExtensionFieldsCodec {
 				default -> in.skip();
 			}
 		}
-		RumorExtensionFields supplement = new RumorExtensionFields(capabilities, bootId, suspectingMembers, refused,
-				keys);
-		return (address != RumorExtensionFields.UNKNOWN) ? supplement.withAddress((int) address) : supplement;
+		RumorExtensionFields extensionFields = new RumorExtensionFields(capabilities, bootId, suspectingMembers,
+				refused, keys);
+		return (address != RumorExtensionFields.UNKNOWN) ? extensionFields.withAddress((int) address) : extensionFields;
 	}
 
 	/**

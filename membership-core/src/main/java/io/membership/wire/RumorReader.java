@@ -82,12 +82,12 @@ final class RumorReader {
 		double incarnation = number(length > 2, DEFAULT_INCARNATION);
 		EncodedPayload payload = payload(length > 3);
 		double timeToLive = number(length > 4, 0);
-		RumorExtensionFields supplement = (length > 5) ? RumorExtensionFieldsCodec.read(this.in, this.uris)
+		RumorExtensionFields extensionFields = (length > 5) ? RumorExtensionFieldsCodec.read(this.in, this.uris)
 				: RumorExtensionFields.NONE;
 		if (length > 6) {
 			this.in.skip(length - 6);
 		}
-		return rumor(uri, status, incarnation, payload, timeToLive, supplement);
+		return rumor(uri, status, incarnation, payload, timeToLive, extensionFields);
 	}
 
 	/**
@@ -149,13 +149,13 @@ final class RumorReader {
 	}
 
 	private static @Nullable Rumor rumor(@Nullable MemberUri uri, double status, double incarnation,
-			@Nullable EncodedPayload payload, double timeToLive, RumorExtensionFields supplement) {
+			@Nullable EncodedPayload payload, double timeToLive, RumorExtensionFields extensionFields) {
 		if (uri == null || !isIntegerWithin(status, STATUSES.length)
 				|| !isIntegerWithin(incarnation, Rumor.MAX_INCARNATION)) {
 			return null;
 		}
 		return new Rumor(uri, STATUSES[(int) status - 1], (long) incarnation, payload,
-				Double.isNaN(timeToLive) ? 0 : timeToLive, supplement);
+				Double.isNaN(timeToLive) ? 0 : timeToLive, extensionFields);
 	}
 
 	private static boolean isIntegerWithin(double value, double max) {

@@ -15,7 +15,7 @@ class ExtensionFieldsInternerTests {
 	private final ExtensionFieldsInterner interner = new ExtensionFieldsInterner();
 
 	@Test
-	void equalSupplementsShareOneInstance() {
+	void equalExtensionFieldsShareOneInstance() {
 		RumorExtensionFields first = this.interner.intern(withKeys(3, 7, 8));
 		assertThat(this.interner.intern(withKeys(3, 7, 8))).isSameAs(first).isEqualTo(withKeys(3, 7, 8));
 	}
@@ -28,7 +28,7 @@ class ExtensionFieldsInternerTests {
 	}
 
 	@Test
-	void supplementWithOnlyABootIdBecomesNone() {
+	void extensionFieldsWithOnlyABootIdBecomeNone() {
 		assertThat(this.interner.intern(RumorExtensionFields.ofSelf(RumorExtensionFields.UNKNOWN, 4)))
 			.isSameAs(RumorExtensionFields.NONE);
 	}
@@ -40,7 +40,7 @@ class ExtensionFieldsInternerTests {
 	}
 
 	@Test
-	void differentSupplementsAreNotShared() {
+	void differentExtensionFieldsAreNotShared() {
 		this.interner.intern(withKeys(3, 7, 8));
 		assertThat(this.interner.intern(withKeys(3, 8, 7))).isEqualTo(withKeys(3, 8, 7));
 		assertThat(this.interner.intern(withKeys(2, 7, 8))).isEqualTo(withKeys(2, 7, 8));

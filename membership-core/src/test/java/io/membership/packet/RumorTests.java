@@ -56,12 +56,12 @@ class RumorTests {
 	}
 
 	@Test
-	void tableEntriesShareASupplementButKeepTheirBootIds() {
+	void tableEntriesShareExtensionFieldsButKeepTheirBootIds() {
 		Rumor one = alive(1).with(RumorExtensionFields.ofSelf(3, 4));
 		Rumor other = alive(2).with(RumorExtensionFields.ofSelf(3, RumorExtensionFields.MAX_BOOT_ID));
 		Rumor knownOne = one.mergeInto(null, this.interner);
 		Rumor knownOther = other.mergeInto(null, this.interner);
-		assertThat(knownOther.supplement()).isSameAs(knownOne.supplement());
+		assertThat(knownOther.extensionFields()).isSameAs(knownOne.extensionFields());
 		assertThat(knownOne.bootId()).isEqualTo(4);
 		assertThat(knownOther.bootId()).isEqualTo(RumorExtensionFields.MAX_BOOT_ID);
 	}
@@ -87,7 +87,7 @@ class RumorTests {
 		Rumor after = suspect.mergeInto(known, this.interner);
 		assertThat(after.status()).isEqualTo(SUSPECT);
 		assertThat(after.hasExtensionFields(RumorExtensionFields.ofSelf(3, 4).withKeys(List.of(5)))).isTrue();
-		assertThat(after.supplement()).isSameAs(known.supplement());
+		assertThat(after.extensionFields()).isSameAs(known.extensionFields());
 	}
 
 	@Test

@@ -51,7 +51,7 @@ class CapabilitiesTests {
 		VirtualNode node = node(1, IDENTITY);
 		Rumor myself = aboutSender(pingedPeer(node).last(Message.Ping.class));
 		assertThat(myself.bootId()).isBetween(1L, RumorExtensionFields.MAX_BOOT_ID);
-		assertThat(myself.supplement().capabilities()).isEqualTo(RumorExtensionFields.UNKNOWN);
+		assertThat(myself.extensionFields().capabilities()).isEqualTo(RumorExtensionFields.UNKNOWN);
 	}
 
 	@Test
@@ -93,8 +93,8 @@ class CapabilitiesTests {
 		assertThat(node.parts().capabilities().isSupportedBy(other.uri(), Capability.GOSSIP)).isFalse();
 		other.ping(node.uri());
 		run(3000);
-		assertThat(other.received(Message.Ping.class)).anySatisfy((ping) -> assertThat(ping.rumors())
-			.anySatisfy((event) -> assertThat(event.supplement().capabilities()).isEqualTo(Capability.GOSSIP.bit())));
+		assertThat(other.received(Message.Ping.class)).anySatisfy((ping) -> assertThat(ping.rumors()).anySatisfy(
+				(event) -> assertThat(event.extensionFields().capabilities()).isEqualTo(Capability.GOSSIP.bit())));
 	}
 
 	@Test

@@ -349,7 +349,7 @@ class DynamicSuspicionTests {
 			.filter((event) -> event.uri().equals(this.suspect.uri()))
 			.findFirst()
 			.orElseThrow()
-			.supplement()
+			.extensionFields()
 			.suspectedBy();
 	}
 

@@ -495,7 +495,7 @@ class MaxMembersTests {
 				.filter((event) -> event.uri().equals(node().uri()))
 				.findFirst()
 				.orElseThrow();
-			assertThat(Capability.VIEW_DIGEST.isIn(self.supplement().capabilities())).isEqualTo(digest);
+			assertThat(Capability.VIEW_DIGEST.isIn(self.extensionFields().capabilities())).isEqualTo(digest);
 			return digest;
 		}
 

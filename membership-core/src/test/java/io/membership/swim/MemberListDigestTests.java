@@ -79,9 +79,9 @@ class MemberListDigestTests {
 	}
 
 	@Test
-	void supplementAndTimeToLiveDoNotAffectTheDigest() {
-		Rumor supplemented = alive(1).with(RumorExtensionFields.ofSelf(7, 4711)).withTimeToLive(3);
-		assertThat(MemberListDigest.contribution(supplemented)).isEqualTo(MemberListDigest.contribution(alive(1)));
+	void extensionFieldsAndTimeToLiveDoNotAffectTheDigest() {
+		Rumor extended = alive(1).with(RumorExtensionFields.ofSelf(7, 4711)).withTimeToLive(3);
+		assertThat(MemberListDigest.contribution(extended)).isEqualTo(MemberListDigest.contribution(alive(1)));
 	}
 
 	@Test

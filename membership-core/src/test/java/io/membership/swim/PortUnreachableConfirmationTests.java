@@ -191,7 +191,7 @@ class PortUnreachableConfirmationTests {
 			nack(0, true);
 			cluster().advance(PERIOD.multipliedBy(3));
 			assertThat(this.indirectProbers).flatMap((indirectProber) -> rumorsOfTarget(indirectProber))
-				.extracting(Rumor::status, Rumor::supplement)
+				.extracting(Rumor::status, Rumor::extensionFields)
 				.contains(tuple(MemberStatus.SUSPECT, RumorExtensionFields.ofSuspicion(List.of(node().uri(), uri(11)),
 						List.of(node().uri(), uri(11)))));
 		}

@@ -85,7 +85,7 @@ class RangePushPullTests {
 		void includesCapabilities() {
 			begin();
 			assertThat(ask(List.of(0L)).get(0).entries()).filteredOn((entry) -> entry.uri().equals(peer().uri()))
-				.extracting(Rumor::supplement)
+				.extracting(Rumor::extensionFields)
 				.containsExactly(RumorExtensionFields.ofSelf(Capability.VIEW_DIGEST.bit(), -1));
 		}
 

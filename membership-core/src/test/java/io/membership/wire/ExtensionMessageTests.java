@@ -80,13 +80,13 @@ class ExtensionMessageTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("supplements")
-	void aSupplementIsTheSixthElement(RumorExtensionFields supplement) {
-		Message message = new Message.Leave(A, List.of(new Rumor(B, MemberStatus.ALIVE, 1, null, 2, supplement)));
+	@MethodSource("validExtensionFields")
+	void extensionFieldsAreTheSixthElement(RumorExtensionFields extensionFields) {
+		Message message = new Message.Leave(A, List.of(new Rumor(B, MemberStatus.ALIVE, 1, null, 2, extensionFields)));
 		assertThat(roundTrip(message)).isEqualTo(message);
 	}
 
-	static Stream<RumorExtensionFields> supplements() {
+	static Stream<RumorExtensionFields> validExtensionFields() {
 		return Stream.of(RumorExtensionFields.NONE, RumorExtensionFields.ofSelf(0, RumorExtensionFields.UNKNOWN),
 				RumorExtensionFields.ofSelf(7, 1),
 				RumorExtensionFields.ofSelf(Integer.MAX_VALUE, RumorExtensionFields.MAX_BOOT_ID),
@@ -98,13 +98,13 @@ class ExtensionMessageTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("invalidSupplements")
-	void invalidSupplementIsIgnored(Object invalid) {
+	@MethodSource("invalidExtensionFields")
+	void invalidExtensionFieldsAreIgnored(Object invalid) {
 		Rumor rumor = rumor(array("b:3302", 2, 7, null, 0, invalid, "seventh"));
 		assertThat(rumor).isEqualTo(new Rumor(B, MemberStatus.SUSPECT, 7, null, 0));
 	}
 
-	static Stream<Object> invalidSupplements() {
+	static Stream<Object> invalidExtensionFields() {
 		return Stream.of("text", 5, List.of(), List.of(1, 2), Map.of(), Map.of("1", 3), Map.of(9, "unknown"),
 				Map.of(1, "abilities"), Map.of(1, -1), Map.of(1, 1L << 31), Map.of(2, -5), Map.of(2, 1L << 32),
 				Map.of(2, 1.5), Map.of(3, 7), Map.of(3, List.of("no uri", 8, Map.of())), Map.of(4, "a:3301"),
@@ -113,22 +113,22 @@ class ExtensionMessageTests {
 	}
 
 	@Test
-	void knownSupplementKeysAreReadAlongsideUnknownKeys() {
+	void knownExtensionFieldKeysAreReadAlongsideUnknownKeys() {
 		assertThat(rumor(array("b:3302", 1, 1, null, 0, Map.of(1, 3, 77, List.of(1), 3, List.of("a:3301", 5)))))
-			.extracting(Rumor::supplement)
+			.extracting(Rumor::extensionFields)
 			.isEqualTo(new RumorExtensionFields(3, RumorExtensionFields.UNKNOWN, List.of(A), List.of(), List.of()));
 	}
 
 	@Test
 	void listOfSuspectingMembersIsTruncated() {
 		Rumor rumor = rumor(array("b:3302", 2, 1, null, 0, Map.of(3, Collections.nCopies(50, "a:3301"))));
-		assertThat(rumor.supplement().suspectedBy()).hasSize(8);
+		assertThat(rumor.extensionFields().suspectedBy()).hasSize(8);
 	}
 
 	@Test
 	void listOfKeysIsTruncated() {
 		Rumor rumor = rumor(array("b:3302", 1, 1, null, 0, Map.of(5, Collections.nCopies(50, 7))));
-		assertThat(rumor.supplement().keys()).hasSize(8);
+		assertThat(rumor.extensionFields().keys()).hasSize(8);
 	}
 
 	@ParameterizedTest

@@ -136,7 +136,7 @@ public final class ReadableMemberList implements ReadableMembers {
 	public Map<MemberUri, List<String>> keyFingerprints() {
 		Map<MemberUri, List<String>> fingerprints = new TreeMap<>();
 		this.members.forEach((snapshot) -> {
-			List<Integer> keys = snapshot.state().supplement().keys();
+			List<Integer> keys = snapshot.state().extensionFields().keys();
 			if (!keys.isEmpty()) {
 				fingerprints.put(snapshot.state().uri(), keys.stream().map(HexFormat.of()::toHexDigits).toList());
 			}
@@ -214,7 +214,7 @@ public final class ReadableMemberList implements ReadableMembers {
 	@Override
 	public boolean hasNoCaches(MemberUri member) {
 		MemberSnapshot other = this.members.get(member);
-		return other != null && Message.Capability.NO_CACHES.isIn(other.state().supplement().capabilities());
+		return other != null && Message.Capability.NO_CACHES.isIn(other.state().extensionFields().capabilities());
 	}
 
 	private Member toMember(MemberSnapshot snapshot) {

@@ -50,9 +50,9 @@ public final class PeerAddressLearner {
 				this.addressBook.onPacket(message.sender(), source);
 			}
 			for (Rumor rumor : message.rumors()) {
-				if (rumor.status() == MemberStatus.ALIVE && rumor.supplement().address() != 0
+				if (rumor.status() == MemberStatus.ALIVE && rumor.extensionFields().address() != 0
 						&& !pointsToThisNode(rumor) && !self.equals(rumor.uri())) {
-					this.addressBook.onGossipedAddress(rumor.uri(), rumor.supplement().address());
+					this.addressBook.onGossipedAddress(rumor.uri(), rumor.extensionFields().address());
 				}
 			}
 		}
@@ -66,7 +66,7 @@ public final class PeerAddressLearner {
 	 */
 	private boolean pointsToThisNode(Rumor rumor) {
 		return rumor.uri().port() == this.boundAddress.get().getPort()
-				&& this.addressManager.listensAt(rumor.supplement().address());
+				&& this.addressManager.listensAt(rumor.extensionFields().address());
 	}
 
 	/**

@@ -112,10 +112,10 @@ public final class GossipHandler {
 	public void originate(MemberUri subject, MemberStatus status, long incarnation, @Nullable Payload payload,
 			Evidence evidence) {
 		int timeToLive = RumorDisseminator.initialTimeToLive(this.table.size());
-		RumorExtensionFields supplement = this.table.isSelf(subject) ? this.capabilities.ownExtensionFields()
+		RumorExtensionFields extensionFields = this.table.isSelf(subject) ? this.capabilities.ownExtensionFields()
 				: RumorExtensionFields.NONE;
 		applyAndGossip(new Rumor(subject, status, Math.min(incarnation, Rumor.MAX_INCARNATION), payload, timeToLive,
-				supplement), evidence);
+				extensionFields), evidence);
 	}
 
 	/** Applies a rumor if it supersedes the known state, and queues it for gossip. */
@@ -225,7 +225,7 @@ public final class GossipHandler {
 		Rumor known = this.table.get(rumor.uri());
 		Suspicion suspicion = this.table.suspicionOf(rumor.uri());
 		if (known != null && known.incarnation() == rumor.incarnation() && suspicion != null
-				&& suspicion.confirm(rumor.supplement())) {
+				&& suspicion.confirm(rumor.extensionFields())) {
 			this.disseminator.repeat(
 					rumor.with(RumorExtensionFields.ofSuspicion(suspicion.suspectingMembers(), suspicion.refused())));
 		}

@@ -217,7 +217,7 @@ public final class LocalMemberAnnouncer {
 		this.environment.format().renewSessionKey();
 		announce(MemberStatus.ALIVE, Math.max(rumor.incarnation(), self.incarnation()) + 1, self.payload(),
 				Evidence.reported(Cause.REFUTED, evidence.reporter())
-					.accusedBy(rumor.supplement().suspectedBy(), rumor.supplement().refused()));
+					.accusedBy(rumor.extensionFields().suspectedBy(), rumor.extensionFields().refused()));
 	}
 
 	/**

@@ -117,9 +117,9 @@ class ReadableMemberListTests {
 
 	@Test
 	void returnsKeyFingerprintsOfMembersThatPublishThem() {
-		RumorExtensionFields supplement = RumorExtensionFields.NONE.withKeys(List.of(0x1a2b3c4d, 0x55667788));
+		RumorExtensionFields extensionFields = RumorExtensionFields.NONE.withKeys(List.of(0x1a2b3c4d, 0x55667788));
 		this.view.put(sighting(ME, 1));
-		this.view.put(MemberSnapshots.of(new Rumor(OTHER, MemberStatus.ALIVE, 1, null, 0, supplement), 0));
+		this.view.put(MemberSnapshots.of(new Rumor(OTHER, MemberStatus.ALIVE, 1, null, 0, extensionFields), 0));
 		assertThat(this.view.keyFingerprints()).isEqualTo(Map.of(OTHER, List.of("1a2b3c4d", "55667788")));
 	}
 

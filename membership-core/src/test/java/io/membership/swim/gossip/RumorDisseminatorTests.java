@@ -147,7 +147,7 @@ class RumorDisseminatorTests {
 	}
 
 	@Test
-	void supplementsCanBeRemoved() {
+	void extensionFieldsCanBeRemoved() {
 		this.dissemination.add(alive(1).with(RumorExtensionFields.ofSelf(1, 2)));
 		this.dissemination.clearExtensionFields();
 		assertThat(this.dissemination.matching((any) -> true)).extracting(RumorDisseminator.QueuedRumor::rumor)

@@ -50,7 +50,7 @@ class TombstonesTests {
 	}
 
 	@Test
-	void tombstoneDropsPayloadAndSupplement() {
+	void tombstoneDropsPayloadAndExtensionFields() {
 		at(0).addTombstone(
 				new Rumor(uri(2), MemberStatus.DEAD, 5, payload("k", "v"), 7, RumorExtensionFields.ofSelf(1, 2)));
 		assertThat(this.departed.tombstoneOf(uri(2))).isEqualTo(rumor(uri(2), MemberStatus.DEAD, 5));
