@@ -19,8 +19,9 @@
  * <li>If a member with a host name has stopped responding or has appeared at another
  * address, it may have moved. {@code PeerAddresses} then selects up to four addresses,
  * and the packet goes to all of them.</li>
- * <li>{@code UdpSocket} sends the packet. If the node uses TCP for that member,
- * {@code TcpPacketTransport} sends it as a frame with a length prefix.</li>
+ * <li>The node's {@code TcpFallback} chooses between UDP and TCP for each address. Either
+ * {@code UdpSocket} sends the packet, or {@code TcpPacketTransport} sends it as a frame
+ * with a length prefix.</li>
  * <li>On the receiver, the event loop finds the socket readable, and the node's
  * {@code PacketReceiver} reads the packet. Before it is decrypted,
  * {@code PacketSourceFilter} checks the allowed networks and the rate of its source.</li>

@@ -58,6 +58,10 @@
  * its {@code SessionConnectedEvent} after its {@code SessionDisconnectEvent}.
  * {@code ClosedSessionCleaner} then passes the disconnect event to the local registries
  * again.</li>
+ * <li>A wildcard in a session ID, or a regular expression in a user destination, cannot
+ * make a subscription match other users' messages. {@code StompBridge} installs
+ * {@code UserSubscriptionGuard} on the inbound channel, which ignores such a
+ * subscription.</li>
  * </ol>
  */
 @NullMarked
