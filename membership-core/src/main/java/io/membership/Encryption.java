@@ -98,7 +98,10 @@ public final class Encryption {
 	 * @return the new settings
 	 */
 	public Encryption withKey(@Nullable EncryptionKey key) {
-		return (key != null) ? of(isOn() ? this.cipher : MembershipCipher.AES_256_GCM, key) : NONE;
+		if (key == null) {
+			return NONE;
+		}
+		return of(isOn() ? this.cipher : MembershipCipher.AES_256_GCM, key);
 	}
 
 	/**

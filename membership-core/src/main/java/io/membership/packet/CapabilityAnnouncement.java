@@ -53,8 +53,11 @@ public record CapabilityAnnouncement(int capabilities, @Nullable Long digest, lo
 		Object cluster = (list.size() == MAX_FIELDS) ? list.get(2) : 0L;
 		boolean valid = (digest == null || digest instanceof Long || digest instanceof BigInteger)
 				&& cluster instanceof Long;
-		return valid ? new CapabilityAnnouncement(capabilities.intValue(),
-				(digest != null) ? ((Number) digest).longValue() : null, ((Number) cluster).longValue()) : null;
+		if (!valid) {
+			return null;
+		}
+		return new CapabilityAnnouncement(capabilities.intValue(),
+				(digest != null) ? ((Number) digest).longValue() : null, ((Number) cluster).longValue());
 	}
 
 	/**

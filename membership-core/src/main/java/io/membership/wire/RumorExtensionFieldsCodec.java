@@ -150,7 +150,10 @@ final class RumorExtensionFieldsCodec {
 				kept[count++] = element;
 			}
 		}
-		return (count == 0) ? List.of() : List.of((count == kept.length) ? kept : Arrays.copyOf(kept, count));
+		if (count == 0) {
+			return List.of();
+		}
+		return List.of((count == kept.length) ? kept : Arrays.copyOf(kept, count));
 	}
 
 }

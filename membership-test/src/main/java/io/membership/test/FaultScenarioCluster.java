@@ -174,10 +174,11 @@ final class FaultScenarioCluster implements AutoCloseable {
 	}
 
 	private String[] seeds() {
-		return this.scenario.has(FaultScenarioSetting.LOOKED_UP) ? new String[] { "dns:///" + SEED_DNS_NAME }
-				: IntStream.range(0, this.scenario.has(FaultScenarioSetting.ONE_SEED) ? 1 : SEEDS)
-					.mapToObj(this::seed)
-					.toArray(String[]::new);
+		if (this.scenario.has(FaultScenarioSetting.LOOKED_UP)) {
+			return new String[] { "dns:///" + SEED_DNS_NAME };
+		}
+		int count = this.scenario.has(FaultScenarioSetting.ONE_SEED) ? 1 : SEEDS;
+		return IntStream.range(0, count).mapToObj(this::seed).toArray(String[]::new);
 	}
 
 	private String seed(int number) {

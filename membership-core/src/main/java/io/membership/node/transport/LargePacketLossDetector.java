@@ -152,8 +152,10 @@ public final class LargePacketLossDetector {
 		void onRequest(MemberUri peer, int contentHash) {
 			long now = LargePacketLossDetector.this.nanoTime.getAsLong();
 			Request last = this.pending.get(peer);
-			int lost = (last == null || last.contentHash != contentHash || now - last.sentNanos > MAX_GAP_NANOS) ? 0
-					: last.lost + (last.sawOtherTraffic ? 1 : 0);
+			int lost = 0;
+			if (last != null && last.contentHash == contentHash && now - last.sentNanos <= MAX_GAP_NANOS) {
+				lost = last.lost + (last.sawOtherTraffic ? 1 : 0);
+			}
 			this.pending.put(peer, new Request(now, contentHash, lost));
 			if (lost > TOLERATED_LOSSES) {
 				warn(peer);

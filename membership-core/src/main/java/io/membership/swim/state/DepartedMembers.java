@@ -126,8 +126,10 @@ public final class DepartedMembers {
 	private @Nullable Absence absence(MemberUri uri) {
 		DepartureRecord departure = entriesContaining(uri).get(uri);
 		long now = this.nanoTime.getAsLong();
-		return (departure != null) ? new Absence(departure.restarted() ? Long.MAX_VALUE : now - departure.nanos(), now)
-				: null;
+		if (departure == null) {
+			return null;
+		}
+		return new Absence(departure.restarted() ? Long.MAX_VALUE : now - departure.nanos(), now);
 	}
 
 	/**
