@@ -285,8 +285,10 @@ public final class PropertyNameChecker {
 	}
 
 	private static String oneOf(List<String> names) {
-		return names.isEmpty() ? "a property in this group"
-				: ((names.size() > 1) ? "one of '" : "'") + String.join("', '", names) + "'";
+		if (names.isEmpty()) {
+			return "a property in this group";
+		}
+		return ((names.size() > 1) ? "one of '" : "'") + String.join("', '", names) + "'";
 	}
 
 	private static String normalize(String lowerCase) {

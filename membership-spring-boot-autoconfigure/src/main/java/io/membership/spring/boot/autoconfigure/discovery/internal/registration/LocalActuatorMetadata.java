@@ -148,7 +148,8 @@ public final class LocalActuatorMetadata {
 		}
 		String host = property("membership.discovery.host", "membership.advertise.host");
 		if (address.isLoopbackAddress()) {
-			return isLoopback(host.isEmpty() ? property("membership.address") : host) ? address : null;
+			String applicationHost = host.isEmpty() ? property("membership.address") : host;
+			return isLoopback(applicationHost) ? address : null;
 		}
 		return host.isEmpty() ? address : null;
 	}

@@ -64,9 +64,11 @@ public final class LockStatusReporter {
 			.findFirst()
 			.orElse(null);
 		String waiting = waitingReason(lockName, holder, candidates);
-		return (row == null) ? new WorkStatus(lockName, null, 0, null, null, next, waiting, jobs)
-				: new WorkStatus(lockName, (holder != null) ? holder.uri() : null, row.epoch(),
-						Instant.ofEpochMilli(row.acquiredAt()), row.reason(), next, waiting, jobs);
+		if (row == null) {
+			return new WorkStatus(lockName, null, 0, null, null, next, waiting, jobs);
+		}
+		return new WorkStatus(lockName, (holder != null) ? holder.uri() : null, row.epoch(),
+				Instant.ofEpochMilli(row.acquiredAt()), row.reason(), next, waiting, jobs);
 	}
 
 	private String waitingReason(String lockName, @Nullable SessionRow holder, List<SessionRow> candidates) {

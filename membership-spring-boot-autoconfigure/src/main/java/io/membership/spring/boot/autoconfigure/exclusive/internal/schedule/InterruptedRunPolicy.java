@@ -16,8 +16,11 @@ public record InterruptedRunPolicy(Repetition repetition, int retries) {
 	public static final InterruptedRunPolicy NEVER = new InterruptedRunPolicy(Repetition.NEVER, 0);
 
 	public static InterruptedRunPolicy of(Exclusive annotation) {
-		return !annotation.catchUp() ? NEVER : new InterruptedRunPolicy(
-				annotation.resumable() ? Repetition.ALWAYS : Repetition.IF_SAFE, annotation.retries());
+		if (!annotation.catchUp()) {
+			return NEVER;
+		}
+		Repetition repetition = annotation.resumable() ? Repetition.ALWAYS : Repetition.IF_SAFE;
+		return new InterruptedRunPolicy(repetition, annotation.retries());
 	}
 
 	/** Returns whether the job makes up for a missed scheduled time by running late. */

@@ -54,8 +54,13 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 	 */
 	private long periodStart(RunRecord last) {
 		boolean isOnTime = last.started() - last.trigger().time() < millis(this.period);
-		long periodStart = this.isRate ? (isOnTime ? last.trigger().time() : last.started())
-				: Math.max(last.started(), last.ended());
+		long periodStart;
+		if (this.isRate) {
+			periodStart = isOnTime ? last.trigger().time() : last.started();
+		}
+		else {
+			periodStart = Math.max(last.started(), last.ended());
+		}
 		return (periodStart - now() < CLOCK_STEP_MILLIS) ? periodStart : now() - millis(this.period);
 	}
 
@@ -110,7 +115,11 @@ public record IntervalSchedule(Duration period, boolean isRate, Duration initial
 		}
 		RunRecord last = history.last();
 		long due = due(history);
-		long latest = (last == null) ? due : ((delay < millis(this.period)) ? due : periodStart(last)) + delay;
+		long latest = due;
+		if (last != null) {
+			long delayStart = (delay < millis(this.period)) ? due : periodStart(last);
+			latest = delayStart + delay;
+		}
 		return Math.max(due, Math.min(schedulerStart + delay, latest));
 	}
 

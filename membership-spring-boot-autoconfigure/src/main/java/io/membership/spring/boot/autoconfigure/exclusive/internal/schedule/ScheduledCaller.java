@@ -36,8 +36,10 @@ public record ScheduledCaller(Task task, JobSchedule schedule, Predicate<Thread>
 		}
 		Instant start = this.task.getLastExecutionOutcome().executionTime();
 		Thread thread = Thread.currentThread();
-		Invocation invocation = (start != null)
-				? new Invocation(this.task, start, this.hasThreadPerInvocation.test(thread) ? thread : null) : null;
+		Invocation invocation = null;
+		if (start != null) {
+			invocation = new Invocation(this.task, start, this.hasThreadPerInvocation.test(thread) ? thread : null);
+		}
 		LATEST.set(invocation);
 		return invocation;
 	}
