@@ -25,6 +25,7 @@ import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAuto
 import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
@@ -40,6 +41,7 @@ import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
 import io.micrometer.tracing.otel.bridge.OtelPropagator;
 import io.micrometer.tracing.otel.bridge.OtelTracer;
 import io.micrometer.tracing.propagation.Propagator;
+import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
@@ -336,15 +338,21 @@ class ClusterEventTracingTests {
 	}
 
 	@Test
-	void exclusiveJobInAChildContextHasASpan() {
+	void exclusiveJobInAChildContextHasASpanThatOmitsAComputedName() {
 		EmbeddedDatabase database = database();
 		this.worker.run((parent) -> new ApplicationContextRunner().withParent(parent)
 			.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class))
 			.withBean(DataSource.class, () -> database)
 			.withBean(Jobs.class)
-			.run((context) -> assertThat(
-					span(inNewTrace(context.getBean(Jobs.class)::pay), "work payouts").getAttributes().asMap())
-				.containsValue("exclusive")));
+			.run((context) -> {
+				assertThat(span(inNewTrace(context.getBean(Jobs.class)::pay), "work payouts").getAttributes().asMap())
+					.containsValue("exclusive");
+				context.getBean(ExclusiveWork.class).runAndRelease("import-north", (lease) -> {
+				});
+				assertThat(this.spans).extracting((span) -> span.getAttributes().get(AttributeKey.stringKey("work")))
+					.contains("payouts", "computed")
+					.doesNotContain("import-north");
+			}));
 	}
 
 	private static EmbeddedDatabase database() {
