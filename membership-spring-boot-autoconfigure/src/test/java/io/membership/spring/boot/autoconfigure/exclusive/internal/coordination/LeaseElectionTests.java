@@ -155,6 +155,15 @@ class LeaseElectionTests {
 	}
 
 	@Test
+	void instanceWhoseFirstRenewalIsLateWaitsForTheLease() throws SQLException {
+		this.first.heartbeat();
+		this.first.missRenewals(60_000);
+		this.millis += SessionEndReason.STALE_MILLIS + 1;
+
+		assertThat(this.second.heartbeat()).isFalse();
+	}
+
+	@Test
 	void leaseExpiresAlthoughTheConnectionKeepsBreaking() throws SQLException {
 		this.first.heartbeat();
 		this.second.heartbeat();
