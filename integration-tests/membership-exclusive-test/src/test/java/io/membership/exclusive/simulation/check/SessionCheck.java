@@ -2,13 +2,15 @@ package io.membership.exclusive.simulation.check;
 
 import java.util.List;
 
+import io.membership.exclusive.simulation.journal.AnsweredRenewal;
 import io.membership.exclusive.simulation.journal.Incident;
 import io.membership.exclusive.simulation.journal.Instance;
 import io.membership.exclusive.simulation.journal.Journal;
-import io.membership.exclusive.simulation.journal.Journal.Renewal;
 import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.journal.Session;
 import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.exclusive.simulation.scenario.JobKind;
+import io.membership.exclusive.simulation.scenario.Setting;
 
 /** Checks that one instance ends the lease of another only for a cause, and not early. */
 record SessionCheck(Journal journal, Verdict verdict) {
@@ -19,8 +21,16 @@ record SessionCheck(Journal journal, Verdict verdict) {
 	/** The takeover time for a holder that has left, restarted or lost the database. */
 	static final long GONE_MILLIS = 2500;
 
-	/** The part of an outage that counts toward a lease. */
-	private static final long COUNTED_MILLIS = 1000;
+	/** The time between two renewals on a fast database. */
+	private static final long PERIOD_MILLIS = 1000;
+
+	/** How many statements fit between two renewals on a slow database. */
+	private static final int STATEMENTS_PER_PERIOD = 3;
+
+	/** How long an outage that an instance has not seen is assumed to have lasted. */
+	private static final long ASSUMED_OUTAGE_MILLIS = 600_000;
+
+	private static final long TOLERANCE_MILLIS = 100;
 
 	void verify() {
 		for (Session session : this.journal.sessions) {
@@ -77,35 +87,85 @@ record SessionCheck(Journal journal, Verdict verdict) {
 		this.verdict.require(Promise.RENEWING_INSTANCE_KEEPS_ITS_LEASE, end.age() >= timeout, "A takeover after",
 				timeout, "ms came early:", session);
 		if (end.reason().equals("silent")) {
-			long counted = end.age() - uncountedMillis(end.by(), end.time() - end.age(), end.time());
-			this.verdict.require(Promise.TIME_TO_RECONNECT, counted >= timeout - 100, "Only", counted,
-					"ms lay outside the outages of the instance that has ended", session);
+			verifyTimeToReconnect(session, end);
 		}
 	}
 
-	/** Returns how much of a period the observer has spent without its connection. */
-	private long uncountedMillis(Instance observer, long from, long until) {
+	/**
+	 * Checks that the <em>observer</em>, which has ended the session, has counted only
+	 * the time in which it could renew its own.
+	 */
+	private void verifyTimeToReconnect(Session session, Session.End end) {
+		List<AnsweredRenewal> renewals = this.journal.answeredRenewals.stream()
+			.filter((renewal) -> renewal.instance == end.by() && renewal.answeredAt <= end.time())
+			.toList();
+		long from = end.time() - end.age();
+		AnsweredRenewal first = renewals.get(0);
+		if (hasStartedInOutage(first) || isKnownToBeHealthy(session, from, end.time())) {
+			from = Math.max(from, first.answeredAt);
+		}
+		long counted = end.time() - from - uncountedMillis(renewals, from);
+		this.verdict.require(Promise.TIME_TO_RECONNECT, counted >= Journal.LEASE_MILLIS - TOLERANCE_MILLIS, "Only",
+				counted, "ms lay outside the outages of the instance that has ended", session);
+	}
+
+	/** Returns whether an outage has held back the first renewal of an instance. */
+	private boolean hasStartedInOutage(AnsweredRenewal first) {
+		Instance observer = first.instance;
+		Incident outage = this.journal.incidents.active(observer.node, observer.startedAt, FaultKind.RESET,
+				FaultKind.BLACK_HOLE);
+		return outage != null && outage.until - observer.startedAt > GONE_MILLIS + TOLERANCE_MILLIS;
+	}
+
+	/**
+	 * Returns whether the cluster or the run history shows that a session's owner is at
+	 * work. An observer must then assume an outage that has lasted until its own start.
+	 */
+	private boolean isKnownToBeHealthy(Session session, long from, long until) {
+		Instance owner = session.owner;
+		boolean isAlive = !this.journal.scenario.has(Setting.NO_CLUSTER) && owner.isUpAt(from) && owner.isUpAt(until)
+				&& !this.journal.incidents.any(from, until,
+						(incident) -> incident.kind == FaultKind.PAUSE && incident.victim == owner);
+		boolean isRunning = this.journal.runs.stream()
+			.filter((run) -> run.begin < from + Journal.LEASE_MILLIS && run.until() >= until)
+			.anyMatch((run) -> isRecordedFor(session, run) && !run.hasExpiredAt(until));
+		return until - from < ASSUMED_OUTAGE_MILLIS && (isAlive || isRunning);
+	}
+
+	private boolean isRecordedFor(Session session, Run run) {
+		return !this.journal.scenario.has(Setting.NO_HISTORY) && run.job != JobKind.COMPUTED
+				&& this.journal.tenure(run.lock, run.epoch, run.begin)
+					.filter((tenure) -> tenure.session == session)
+					.isPresent();
+	}
+
+	/**
+	 * Returns how long the observer's renewals were overdue after a time. The cause does
+	 * not matter: a pause or a statement that hangs counts like a broken connection.
+	 */
+	private long uncountedMillis(List<AnsweredRenewal> renewals, long from) {
 		long uncounted = 0;
-		long previous = observer.startedAt;
-		boolean hasFailed = false;
-		List<Renewal> renewals = this.journal.renewalsOf(observer).filter((each) -> each.time() <= until).toList();
-		for (Renewal renewal : renewals) {
-			if (renewal.isStored()) {
-				// The instance counts from the answer, or from that of the following read
-				long known = previous + delayAt(observer, previous, FaultKind.SLOW, FaultKind.SLOW_WRITES) / 2
-						+ delayAt(observer, previous, FaultKind.SLOW);
-				if (hasFailed && renewal.time() - known > GONE_MILLIS + 100) {
-					uncounted += Math.max(0, renewal.time() - Math.max(from, known + COUNTED_MILLIS));
-				}
-				previous = renewal.time();
+		for (int i = 1; i < renewals.size(); i++) {
+			AnsweredRenewal previous = renewals.get(i - 1);
+			AnsweredRenewal next = renewals.get(i);
+			if (next.answeredAt - previous.confirmedAt > GONE_MILLIS + TOLERANCE_MILLIS) {
+				long dueAt = previous.confirmedAt + periodMillis(previous, next);
+				uncounted += Math.max(0, next.answeredAt - Math.max(from, dueAt));
 			}
-			hasFailed = !renewal.isStored();
 		}
 		return uncounted;
 	}
 
-	private long delayAt(Instance instance, long time, FaultKind... kinds) {
-		return this.journal.incidents.size(instance.node, time, kinds);
+	/**
+	 * Returns the part of the time between two renewals that counts toward a lease. It is
+	 * longer if both were slow, unless the connection broke between them.
+	 */
+	private long periodMillis(AnsweredRenewal previous, AnsweredRenewal next) {
+		boolean hasFailed = this.journal.renewalsOf(next.instance)
+			.anyMatch((renewal) -> !renewal.isStored() && renewal.time() >= previous.answeredAt
+					&& renewal.time() <= next.sentAt);
+		long slowPeriod = STATEMENTS_PER_PERIOD * Math.min(previous.latency(), next.latency());
+		return hasFailed ? PERIOD_MILLIS : Math.max(PERIOD_MILLIS, Math.min(slowPeriod, Journal.LEASE_MILLIS / 3));
 	}
 
 }

@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.SplittableRandom;
 
+import io.membership.exclusive.simulation.journal.AnsweredRenewal;
 import io.membership.exclusive.simulation.journal.Incident;
 import io.membership.exclusive.simulation.journal.Instance;
 import io.membership.exclusive.simulation.journal.Journal;
@@ -38,6 +39,11 @@ final class SimulatedConnection implements InvocationHandler {
 
 	/** The run whose row the open transaction has written. */
 	@Nullable Run writer;
+
+	@Nullable AnsweredRenewal latestRenewal;
+
+	/** The renewal that the next statement confirms, if that is a read. */
+	@Nullable AnsweredRenewal unconfirmed;
 
 	private long fencedAt = Journal.NEVER;
 

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.membership.exclusive.simulation.journal.AnsweredRenewal;
 import io.membership.exclusive.simulation.journal.Incident;
 import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.runtime.Scheduler;
@@ -86,6 +87,9 @@ final class SimulatedStatement implements InvocationHandler {
 	/** Sends the statement, and waits for its answer for up to so many milliseconds. */
 	void send(long timeout) throws SQLException {
 		this.connection.checkOpen();
+		long sentAt = this.scheduler.millis();
+		AnsweredRenewal unconfirmed = this.connection.unconfirmed;
+		this.connection.unconfirmed = null;
 		JobKind job = job();
 		if (this.sql.kind() != StatementKind.FENCE || !this.connection.isFenced()) {
 			pass(this.sql.kind().before, job);
@@ -111,6 +115,27 @@ final class SimulatedStatement implements InvocationHandler {
 			throw breakConnection();
 		}
 		this.database.journal.unansweredOutcomes.remove(this.values);
+		followRenewal(unconfirmed, sentAt);
+	}
+
+	/**
+	 * Records when the client gets the answers that confirm a renewal.
+	 * @param unconfirmed the renewal to which the connection's previous statement belongs
+	 */
+	private void followRenewal(@Nullable AnsweredRenewal unconfirmed, long sentAt) {
+		StatementKind kind = this.sql.kind();
+		if (kind == StatementKind.RENEWAL) {
+			AnsweredRenewal renewal = new AnsweredRenewal(this.connection.instance, sentAt, this.scheduler.millis());
+			this.database.journal.answeredRenewals.add(renewal);
+			this.connection.latestRenewal = renewal;
+			this.connection.unconfirmed = renewal;
+		}
+		else if (kind == StatementKind.SESSION_START) {
+			this.connection.unconfirmed = this.connection.latestRenewal;
+		}
+		else if (kind == StatementKind.READ && unconfirmed != null) {
+			unconfirmed.confirmedAt = this.scheduler.millis();
+		}
 	}
 
 	private boolean persists() {

@@ -49,6 +49,8 @@ public final class Journal {
 
 	public final List<Renewal> renewals = new ArrayList<>();
 
+	public final List<AnsweredRenewal> answeredRenewals = new ArrayList<>();
+
 	public final List<Tenure> tenures = new ArrayList<>();
 
 	public final List<Fence> fences = new ArrayList<>();
