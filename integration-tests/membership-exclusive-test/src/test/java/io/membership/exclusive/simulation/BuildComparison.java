@@ -27,8 +27,6 @@ final class BuildComparison {
 
 	private int differentLogs;
 
-	private int differentReasons;
-
 	BuildComparison(Simulator first, Simulator second, Consumer<String> out) {
 		this.first = first;
 		this.second = second;
@@ -40,10 +38,6 @@ final class BuildComparison {
 		scenarios.forEach(this::compare);
 		this.out.accept("The SQL traces are equal in " + (scenarios.size() - this.differentTraces) + " of "
 				+ scenarios.size() + " scenarios, and the logs in " + (scenarios.size() - this.differentLogs) + ".");
-		if (this.differentReasons > 0) {
-			this.out.accept("In " + this.differentReasons + " of the other " + this.differentLogs
-					+ ", the logs differ only by the reason for a lease's end.");
-		}
 		if (this.differentTraces > 0) {
 			printFigures();
 		}
@@ -62,9 +56,7 @@ final class BuildComparison {
 		boolean isLogEqual = one.trace().logHash() == other.trace().logHash();
 		this.differentTraces += isTraceEqual ? 0 : 1;
 		this.differentLogs += isLogEqual ? 0 : 1;
-		boolean isRestEqual = one.trace().logHashWithoutReasons() == other.trace().logHashWithoutReasons();
-		this.differentReasons += (!isLogEqual && isRestEqual) ? 1 : 0;
-		if (!isTraceEqual || !isRestEqual) {
+		if (!isTraceEqual || !isLogEqual) {
 			this.out.accept("The " + (isTraceEqual ? "logs" : "SQL traces") + " differ: " + scenario);
 		}
 		this.first.explain(one, false).forEach(this.out);

@@ -3,6 +3,7 @@ package io.membership.exclusive.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -21,6 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /** Sends the library's log into the journal, and drops all other messages. */
 final class LogCapture extends UnsynchronizedAppenderBase<ILoggingEvent> implements AutoCloseable {
+
+	/** Matches the message about a lease's end. Its group is the reason. */
+	private static final Pattern LEASE_END = Pattern
+		.compile("No longer holding an exclusive lock: lock=\\S+ fencingToken=\\d+ reason=([a-z-]+)");
 
 	private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
 
@@ -56,9 +61,9 @@ final class LogCapture extends UnsynchronizedAppenderBase<ILoggingEvent> impleme
 	@Override
 	protected void append(ILoggingEvent event) {
 		SimulatedProcess process = Scheduler.livingProcess();
-		Matcher leaseEnd = Trace.LEASE_END.matcher(event.getFormattedMessage());
+		Matcher leaseEnd = LEASE_END.matcher(event.getFormattedMessage());
 		if (process != null && leaseEnd.matches()) {
-			this.journal.leaseEnds.add(leaseEnd.group(2));
+			this.journal.leaseEnds.add(leaseEnd.group(1));
 		}
 		if (!event.getLevel().isGreaterOrEqual(Level.INFO)) {
 			return;

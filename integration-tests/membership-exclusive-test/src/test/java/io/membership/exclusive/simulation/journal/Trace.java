@@ -5,16 +5,11 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
 /** Hashes the statements and the log of one simulation, and prints them on request. */
 public final class Trace {
-
-	/** Matches the message about a lease's end. Its second group is the reason. */
-	public static final Pattern LEASE_END = Pattern
-		.compile("^(No longer holding an exclusive lock: lock=\\S+ fencingToken=\\d+) reason=([a-z-]+)$");
 
 	private final LongSupplier nanos;
 
@@ -25,8 +20,6 @@ public final class Trace {
 	private long sqlHash;
 
 	private long logHash;
-
-	private long logHashWithoutReasons;
 
 	public Trace(LongSupplier nanos, @Nullable Consumer<String> printer) {
 		this.nanos = nanos;
@@ -47,8 +40,6 @@ public final class Trace {
 		// A stack trace changes with each restructuring
 		String text = line.text().replaceFirst("(?s)Its thread .*", "");
 		this.logHash = hash(this.logHash, this.nanos.getAsLong(), line.instance().name, line.level().name(), text);
-		this.logHashWithoutReasons = hash(this.logHashWithoutReasons, this.nanos.getAsLong(), line.instance().name,
-				line.level().name(), LEASE_END.matcher(text).replaceFirst("$1"));
 		print(line.instance(), () -> line.level() + " " + text);
 	}
 
@@ -73,11 +64,6 @@ public final class Trace {
 
 	public long sqlHash() {
 		return this.sqlHash;
-	}
-
-	/** Omits the reason for a lease's end, which release 10 does not log. */
-	public long logHashWithoutReasons() {
-		return this.logHashWithoutReasons;
 	}
 
 	public long logHash() {
