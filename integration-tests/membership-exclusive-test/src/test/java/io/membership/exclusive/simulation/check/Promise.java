@@ -1,10 +1,13 @@
 package io.membership.exclusive.simulation.check;
 
 import io.membership.exclusive.simulation.scenario.Names;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the checks test, in the words of the manual or the Javadoc. {@code PromiseTests}
- * fails if those words are no longer there.
+ * What the checks test. A promise of the guarantees or the Javadoc is a quotation,
+ * because its wording is the contract. Any other has its own description, and the anchor
+ * of the section that states it. {@code PromiseTests} fails if a quotation or an anchor
+ * is no longer there.
  */
 public enum Promise {
 
@@ -23,42 +26,46 @@ public enum Promise {
 	JOB_KEEPS_ITS_RUNS(Source.GUARANTEES,
 			"A job keeps its run history, which decides when it is due, when its method or schedule changes."),
 
-	LATEST_TIME_IS_CAUGHT_UP(Source.JOBS, "The latest time is caught up."),
+	LATEST_TIME_IS_CAUGHT_UP(Source.JOBS, "schedules", "Of several missed trigger times, the latest one is run."),
 
-	MISSED_TIMES_ARE_COUNTED(Source.REFERENCE, "the next run counts it in `missedTriggers`"),
+	MISSED_TIMES_ARE_COUNTED(Source.REFERENCE, "outcomes-of-runs", "The next run counts the missed trigger times."),
 
-	ONE_INSTANCE_AT_A_TIME(Source.JOBS, "`@Exclusive` runs it on one instance at a time"),
+	ONE_INSTANCE_AT_A_TIME(Source.JOBS, "how-it-works", "A job runs only on the holder of its lock."),
 
-	TOKEN_GROWS(Source.JOBS, "Each acquisition increases the lock's *fencing token*"),
+	TOKEN_GROWS(Source.JOBS, "how-it-works", "Each acquisition increases the fencing token."),
 
-	RENEWING_INSTANCE_KEEPS_ITS_LEASE(Source.JOBS, "An instance that renews in time never loses its lease"),
+	RENEWING_INSTANCE_KEEPS_ITS_LEASE(Source.JOBS, "failover", "An instance that renews in time keeps its lease."),
 
-	TABLE_OF_FAILURES(Source.JOBS, "What happens to a run in each failure"),
+	TABLE_OF_FAILURES(Source.JOBS, "what-happens-to-a-run-in-each-failure",
+			"The kind of failure decides a run's outcome, and whether the run is repeated."),
 
-	ABANDONED_RUN_IS_LOGGED(Source.JOBS, "An interrupted run that is not repeated causes a warning"),
+	ABANDONED_RUN_IS_LOGGED(Source.JOBS, "what-happens-to-a-run-in-each-failure",
+			"An interrupted run that is not repeated causes a warning."),
 
-	COMPLETED_RUNS_ARE_NOT_LOGGED(Source.JOBS,
-			"Interrupted runs, missed trigger times and overdue jobs are logged, unlike completed runs."),
+	COMPLETED_RUNS_ARE_NOT_LOGGED(Source.JOBS, "monitor-and-test", "The log reports problems, but no completed run."),
 
-	CRON_RUNS_ONCE(Source.JOBS, "runs once for each trigger time."),
+	CRON_RUNS_ONCE(Source.JOBS, "schedules", "A cron job runs once for each trigger time."),
 
-	INTERVAL_COUNTS_FROM_LAST_RUN(Source.JOBS, "count from the last recorded run on any instance"),
+	INTERVAL_COUNTS_FROM_LAST_RUN(Source.JOBS, "schedules",
+			"A fixed delay or rate counts from the last recorded run on any instance."),
 
-	INVALID_LEASE_STOPS_THE_JOB(Source.JOBS,
-			"The method returns `false` when the lease is lost, or when a shutdown begins"),
+	INVALID_LEASE_STOPS_THE_JOB(Source.JOBS, "long-jobs",
+			"Lease.isValid() is false once the lease is lost, or a shutdown leaves the job to another instance."),
 
-	TIME_LIMIT(Source.JOBS, "the run can no longer commit, and the lock is free for the next trigger"),
+	TIME_LIMIT(Source.JOBS, "time-limit", "After its time limit, a run cannot commit, and its lock is free."),
 
-	HOLDER_KEEPS_THE_LOCK(Source.JOBS, "By default, the holder keeps the lock between runs"),
+	HOLDER_KEEPS_THE_LOCK(Source.JOBS, "how-it-works", "By default, the holder keeps the lock between runs."),
 
-	CALL_RUNS_UNLESS_BUSY(Source.JOBS,
-			"A call then runs on the instance that makes it, and is skipped only if a run is in progress"),
+	CALL_RUNS_UNLESS_BUSY(Source.JOBS, "direct-calls-and-startup-listeners",
+			"With keepLock = false, a call runs on its own instance unless a run is in progress."),
 
-	TAKEOVER_TIMES(Source.REFERENCE, "Job takeover times"),
+	TAKEOVER_TIMES(Source.REFERENCE, "job-takeover-times", "A holder is replaced within the time for its failure."),
 
-	TIME_TO_RECONNECT(Source.REFERENCE, "After a database outage, the holder has"),
+	TIME_TO_RECONNECT(Source.REFERENCE, "job-takeover-times",
+			"After a database outage, the holder has about one lease to reconnect."),
 
-	LOST_COMMITS_ARE_DETECTED(Source.REFERENCE, "An instance warns about a loss"),
+	LOST_COMMITS_ARE_DETECTED(Source.REFERENCE, "check-for-lost-commits-after-a-database-failover",
+			"An instance warns about commits that the database has lost."),
 
 	LOCK_IS_HELD_ONLY_DURING_A_RUN(Source.ANNOTATION, "the lock is held only while the method runs"),
 
@@ -66,15 +73,22 @@ public enum Promise {
 
 	REQUEST_STARTS_ONE_RUN(Source.API, "Requests that arrive before that start result in one run"),
 
-	/** The simulator has met a statement, an exception or a loop that it cannot judge. */
-	SIMULATION_ENDS(Source.SIMULATOR, "A simulation also fails");
+	SIMULATION_ENDS(Source.SIMULATOR, "read-a-failure",
+			"A simulation meets no statement, exception or loop that it cannot judge.");
 
 	private final Source source;
 
+	private final @Nullable String anchor;
+
 	private final String words;
 
-	Promise(Source source, String words) {
+	Promise(Source source, String quotation) {
+		this(source, null, quotation);
+	}
+
+	Promise(Source source, @Nullable String anchor, String words) {
 		this.source = source;
+		this.anchor = anchor;
 		this.words = words;
 	}
 
@@ -83,11 +97,19 @@ public enum Promise {
 		return this.source.file;
 	}
 
+	/** Returns the anchor of the promise's section, or {@code null} for a quotation. */
+	@Nullable String anchor() {
+		return this.anchor;
+	}
+
 	String words() {
 		return this.words;
 	}
 
 	public String describe() {
+		if (this.anchor != null) {
+			return Names.of(this) + ": " + this.words + " See " + file() + "#" + this.anchor;
+		}
 		return Names.of(this) + ", \"" + this.words + "\" in " + file().replaceFirst(".*/java/.*/", "");
 	}
 
