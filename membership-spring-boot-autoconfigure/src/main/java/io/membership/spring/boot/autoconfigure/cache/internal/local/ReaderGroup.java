@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
 
@@ -45,6 +46,9 @@ final class ReaderGroup {
 	/** Is open while no reader waits. */
 	private volatile CountDownLatch served = new CountDownLatch(0);
 
+	/** Works like {@link #served}, but also opens whenever a load begins. */
+	private volatile CountDownLatch servedOrLoadingAgain = new CountDownLatch(0);
+
 	/** The {@link System#nanoTime()} from which the latest load counts as hanging. */
 	private volatile long hangsFrom = newDeadline();
 
@@ -67,6 +71,7 @@ final class ReaderGroup {
 		this.members.put(member, new Member(role, Thread.currentThread()));
 		if (role == Role.LOADING) {
 			this.hangsFrom = newDeadline();
+			this.servedOrLoadingAgain.countDown();
 		}
 		updateServed();
 		return this;
@@ -83,18 +88,24 @@ final class ReaderGroup {
 	private void updateServed() {
 		if (this.members.values().stream().noneMatch((member) -> member.role() == Role.WAITING)) {
 			this.served.countDown();
+			this.servedOrLoadingAgain.countDown();
 		}
-		else if (isServed()) {
-			this.served = new CountDownLatch(1);
+		else {
+			this.served = closed(this.served);
+			this.servedOrLoadingAgain = closed(this.servedOrLoadingAgain);
 		}
+	}
+
+	private static CountDownLatch closed(CountDownLatch latch) {
+		return (latch.getCount() > 0) ? latch : new CountDownLatch(1);
 	}
 
 	boolean isLoading() {
 		return this.members.values().stream().anyMatch((member) -> member.role() == Role.LOADING);
 	}
 
-	boolean isServed() {
-		return this.served.getCount() == 0;
+	boolean allMembersMatch(Predicate<Object> condition) {
+		return this.members.keySet().stream().allMatch(condition);
 	}
 
 	boolean hasEnded() {
@@ -104,6 +115,14 @@ final class ReaderGroup {
 	/** Waits until no reader waits for the load, or until that load counts as hanging. */
 	void awaitReaders() {
 		await(this.served, this.hangsFrom);
+	}
+
+	/**
+	 * Works like {@link #awaitReaders}, but does not wait for a further load.
+	 * @return whether the wait has ended before its limit
+	 */
+	boolean awaitReadersOfRunningLoad() {
+		return await(this.servedOrLoadingAgain, this.hangsFrom);
 	}
 
 	/** Waits for the last member to leave, and returns whether it has. */

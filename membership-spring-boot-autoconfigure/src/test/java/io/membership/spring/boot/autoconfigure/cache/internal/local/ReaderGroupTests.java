@@ -11,6 +11,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
+import io.membership.spring.boot.autoconfigure.cache.internal.local.ReaderGroup.Role;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.junit.jupiter.api.AfterEach;
@@ -102,37 +104,41 @@ class ReaderGroupTests {
 	/** A transaction keeps its connection until its last callback has returned. */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void transactionLeavesItsTurnToAnotherThread(boolean isAfterCompletion) {
-		Future<String> loading = read(this.cache, this.load::join);
-		Future<String> waiting = readBehind(this.gate);
-		FailingCommitTransactionManager.run(null, () -> {
-			if (isAfterCompletion) {
-				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-					@Override
-					public void afterCompletion(int status) {
-						ReaderGroupTests.this.cache.evict(1);
-					}
-				});
-			}
-			else {
-				this.cache.evict(1);
-			}
+	void transactionSkipsItsTurnIfTheProviderMayNotBlockIt(boolean isAfterCompletion) {
+		Future<?> loading = read(this.cache, this.load::join);
+		Future<?> waiting = readBehind(this.gate);
+		Future<?> writer = runUntilItWaits(() -> {
+			FailingCommitTransactionManager.run(null, () -> {
+				if (isAfterCompletion) {
+					TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+						@Override
+						public void afterCompletion(int status) {
+							ReaderGroupTests.this.cache.evict(1);
+						}
+					});
+				}
+				else {
+					this.cache.evict(1);
+				}
+			});
+			return true;
 		});
-		assertThat(this.provider.evictions).hasValue(0);
-		this.load.complete("old");
-		this.gate.complete(true);
-		assertThat(List.of(loading, waiting))
-			.allSatisfy((read) -> assertThat(read).succeedsWithin(PATIENCE).isEqualTo("old"));
-		await().pollDelay(Duration.ZERO).until(this.provider.values::isEmpty);
+		assertThat(this.provider.evictions).hasValue(1);
+		assertThat(writer).succeedsWithin(PATIENCE);
+		assertThat(List.of(loading, waiting)).noneMatch(Future::isDone);
 	}
 
+	/** A failed load leaves its readers to load one after another. */
 	@Test
-	void transactionEvictsOnItsOwnThreadIfNoReaderWaits() {
-		Future<?> unused = read(this.cache, this.load::join);
-		FailingCommitTransactionManager.run(null, () -> {
-			this.cache.evict(1);
-			assertThat(this.provider.evictingThread).isSameAs(Thread.currentThread());
-		});
+	void waitForTheReadersOfARunningLoadEndsWhenAFurtherLoadBegins() {
+		ReaderGroup group = new ReaderGroup(Load.read(0)).join("failing", Role.LOADING)
+			.join("next", Role.WAITING)
+			.join("last", Role.WAITING);
+		Future<Boolean> transaction = runUntilItWaits(group::awaitReadersOfRunningLoad);
+		group.leave("failing");
+		assertThat(transaction).isNotDone();
+		group.join("next", Role.LOADING);
+		assertThat(transaction).succeedsWithin(PATIENCE).isEqualTo(true);
 	}
 
 	@Test
@@ -204,8 +210,6 @@ class ReaderGroupTests {
 
 		private volatile CompletableFuture<Boolean> beforeEviction = OPEN;
 
-		private volatile Thread evictingThread;
-
 		GatedCache() {
 			super("prices");
 		}
@@ -231,7 +235,6 @@ class ReaderGroupTests {
 		@Override
 		public void evict(Object key) {
 			this.beforeEviction.join();
-			this.evictingThread = Thread.currentThread();
 			this.evictions.incrementAndGet();
 			clear();
 		}
