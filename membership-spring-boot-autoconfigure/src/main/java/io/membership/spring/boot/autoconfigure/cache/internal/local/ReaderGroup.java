@@ -22,7 +22,9 @@ import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTra
  * <li><em>Overtaken.</em> An eviction has made the load outdated. Its removal joins as
  * {@link Role#REMOVING}, and waits in {@link #awaitReaders}. Later readers no longer
  * join, and wait in {@link #awaitEnd}.</li>
- * <li><em>Served.</em> No reader waits any more, so the removal runs.</li>
+ * <li><em>Served.</em> No reader waits any more, so the removal runs. After the last
+ * reader has left, no further removal joins, or slow removals that overlap would keep the
+ * later readers out.</li>
  * <li><em>Ended.</em> The last member has left. The later readers form the next
  * group.</li>
  * </ol>
@@ -102,6 +104,10 @@ final class ReaderGroup {
 
 	boolean isLoading() {
 		return this.members.values().stream().anyMatch((member) -> member.role() == Role.LOADING);
+	}
+
+	boolean hasReaders() {
+		return this.members.values().stream().anyMatch((member) -> member.role() != Role.REMOVING);
 	}
 
 	boolean allMembersMatch(Predicate<Object> condition) {

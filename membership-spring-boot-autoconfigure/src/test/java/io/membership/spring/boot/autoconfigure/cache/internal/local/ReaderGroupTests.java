@@ -101,6 +101,22 @@ class ReaderGroupTests {
 		assertThat(isRunning).isFalse();
 	}
 
+	/** Otherwise, slow removals that overlap would keep all readers out. */
+	@Test
+	void removalsDoNotProlongAGroupWhoseReadersHaveLeft() {
+		CacheLoadTracker loads = this.decoratorFactory.states().loads("prices");
+		loads.join(1, "reader", Role.LOADING);
+		Future<?> first = runUntilItWaits(() -> loads.removeInTurn(1, ReaderGroup::awaitReaders, this.gate::join));
+		loads.leave(1, "reader");
+		Future<?> second = runUntilItWaits(
+				() -> loads.removeInTurn(1, ReaderGroup::awaitReaders, () -> this.load.join().isEmpty()));
+		assertThat(loads.isRunningLoader()).isTrue();
+		this.gate.complete(true);
+		assertThat(first).succeedsWithin(PATIENCE);
+		assertThat(second).isNotDone();
+		assertThat(loads.isRunningLoader()).isFalse();
+	}
+
 	/** A transaction keeps its connection until its last callback has returned. */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
