@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.spring.boot.test.cache.CachingInstance.Kind;
@@ -25,8 +24,8 @@ import org.springframework.cache.jcache.JCacheCache;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.transaction.annotation.Propagation;
 
+import static io.membership.testsupport.TestThreads.runUntilItWaits;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 /**
@@ -63,9 +62,9 @@ class TransactionTurnTests {
 	@EnumSource(names = { "EHCACHE", "CACHE2K" })
 	void transactionRemovesTheKeyItselfOnceTheReadersHaveTheirValue(CacheProvider provider) {
 		Cache cache = start(provider).cache("sync");
-		Future<String> loading = run("loading", () -> cache.get(KEY, this.load::join));
+		Future<String> loading = runUntilItWaits("loading", () -> cache.get(KEY, this.load::join));
 		Future<String> waiting = runBehindGate("waiting", () -> cache.get(KEY, () -> "loaded again"));
-		Future<Boolean> writer = run("writer", () -> evictInTransaction(cache));
+		Future<Boolean> writer = runUntilItWaits("writer", () -> evictInTransaction(cache));
 		this.load.complete("old");
 		assertThat(loading).succeedsWithin(PATIENCE).isEqualTo("old");
 		assertThat(this.removals).hasValue(0);
@@ -82,12 +81,12 @@ class TransactionTurnTests {
 	void transactionDoesNotWaitForTheLoadOfAnotherCacheWithTheSameName() {
 		CachingInstance instance = start(CacheProvider.EHCACHE);
 		Cache first = instance.cache("sync");
-		Future<String> loading = run("loading", () -> first.get(KEY, this.load::join));
+		Future<String> loading = runUntilItWaits("loading", () -> first.get(KEY, this.load::join));
 		Future<String> waiting = runBehindGate("waiting", () -> first.get(KEY, () -> "loaded again"));
 		this.manager.cache = gated(CacheProvider.EHCACHE);
 		Cache second = instance.context.getBean(CacheManager.class).getCache("sync");
 
-		Future<Boolean> writer = run("writer", () -> evictInTransaction(second));
+		Future<Boolean> writer = runUntilItWaits("writer", () -> evictInTransaction(second));
 
 		assertThat(this.removals).hasPositiveValue();
 		assertThat(writer).succeedsWithin(PATIENCE);
@@ -134,19 +133,7 @@ class TransactionTurnTests {
 
 	private <T> Future<T> runBehindGate(String thread, Callable<T> work) {
 		this.gates.put(thread, new CompletableFuture<>());
-		return run(thread, work);
-	}
-
-	/** Returns once the work has ended or waits. */
-	private static <T> Future<T> run(String name, Callable<T> work) {
-		FutureTask<T> task = new FutureTask<>(work);
-		Thread thread = new Thread(task, name);
-		thread.start();
-		await().pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(5))
-			.until(() -> task.isDone() || thread.getState() == Thread.State.WAITING
-					|| thread.getState() == Thread.State.TIMED_WAITING);
-		return task;
+		return runUntilItWaits(thread, work);
 	}
 
 	/** Returns another tenant's cache for the same name after a switch. */

@@ -7,7 +7,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
@@ -28,8 +27,8 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
+import static io.membership.testsupport.TestThreads.runUntilItWaits;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.then;
 import static org.mockito.Mockito.spy;
@@ -200,17 +199,6 @@ class ReaderGroupTests {
 
 	private static Future<String> read(Cache source, Callable<String> loader) {
 		return runUntilItWaits(() -> source.get(1, loader));
-	}
-
-	private static <T> Future<T> runUntilItWaits(Callable<T> work) {
-		FutureTask<T> task = new FutureTask<>(work);
-		Thread thread = new Thread(task);
-		thread.start();
-		await().pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(5))
-			.until(() -> task.isDone() || thread.getState() == Thread.State.WAITING
-					|| thread.getState() == Thread.State.TIMED_WAITING);
-		return task;
 	}
 
 	/**
