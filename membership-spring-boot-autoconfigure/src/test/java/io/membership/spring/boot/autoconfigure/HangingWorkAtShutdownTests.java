@@ -52,7 +52,7 @@ class HangingWorkAtShutdownTests {
 					context.registerBean(DataSource.class, () -> database);
 					context.registerBean(HangingWork.class, () -> work);
 					context.registerBean(SmartLifecycle.class, () -> ActionLifecycle.onStop(Integer.MAX_VALUE / 2,
-							() -> remaining.add(ShutdownDeadline.of(context).remaining())));
+							() -> remaining.add(context.getBean(ShutdownDeadline.class).remaining())));
 				}, "spring.lifecycle.timeout-per-shutdown-phase=1s", "membership.ownership.roles=leader")) {
 			MemberUri uri = stopping.uri();
 			work.transactions.complete(stopping.context.getBean(TransactionTemplate.class));

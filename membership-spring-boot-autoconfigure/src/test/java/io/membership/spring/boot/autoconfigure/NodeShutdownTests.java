@@ -60,7 +60,7 @@ class NodeShutdownTests {
 	void nodeLeavesOnlyAfterTheWorkThatMustPrecedeTheLeave() {
 		CompletableFuture<MemberStatus> statusAtEndOfWork = new CompletableFuture<>();
 		willAnswer((call) -> statusAtEndOfWork.complete(this.node.myself().status())).given(this.stopExecutors).run();
-		this.runner.run((context) -> ShutdownDeadline.of(context)
+		this.runner.run((context) -> context.getBean(ShutdownDeadline.class)
 			.track(new ShutdownDeadline.Work(() -> "a role's listener", statusAtEndOfWork::isDone, true)));
 		assertThat(statusAtEndOfWork).isCompletedWithValue(MemberStatus.ALIVE);
 		this.order.verify(this.node).announceLeave();
@@ -71,7 +71,7 @@ class NodeShutdownTests {
 		this.runner.run((context) -> {
 			context.stop();
 			context.start();
-			assertThat(ShutdownDeadline.of(context).remaining()).isEqualTo(Duration.ofHours(1));
+			assertThat(context.getBean(ShutdownDeadline.class).remaining()).isEqualTo(Duration.ofHours(1));
 		});
 	}
 

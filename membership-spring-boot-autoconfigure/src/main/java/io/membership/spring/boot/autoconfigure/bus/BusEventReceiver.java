@@ -1,7 +1,10 @@
 package io.membership.spring.boot.autoconfigure.bus;
 
+import java.util.function.Supplier;
+
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
+import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
 import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +22,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.support.GenericMessage;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Receives bus events from other members and passes them to Spring Cloud Bus.
@@ -38,7 +40,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 
 	private final RollingRefreshParticipant rollingRefresh;
 
-	private final SingletonSupplier<BusConsumer> consumer;
+	private final Supplier<BusConsumer> consumer;
 
 	private final LogThrottle sameIdWarning = new LogThrottle(logger);
 
@@ -59,7 +61,7 @@ final class BusEventReceiver extends PublishedEventReceiver {
 		this.rollingRefresh = new RollingRefreshParticipant(transport, matcher, turn);
 		this.localPublisher = ContextHierarchyEventPublisher.withErrorLogging(context, logger,
 				"A listener failed to handle a Spring Cloud Bus event", this.rollingRefresh::onListenerFailure);
-		this.consumer = SingletonSupplier.of(() -> consumer(context));
+		this.consumer = new MemoizingSupplier<>(() -> consumer(context));
 	}
 
 	/**
@@ -101,10 +103,10 @@ final class BusEventReceiver extends PublishedEventReceiver {
 							+ "own ID.", event.origin(), this.matcher.getBusId());
 			}
 			if (refreshJson != null) {
-				this.rollingRefresh.perform(remote, this.consumer.obtain());
+				this.rollingRefresh.perform(remote, this.consumer.get());
 			}
 			else if (!this.rollingRefresh.wasPerformed(remote)) {
-				this.consumer.obtain().accept(remote);
+				this.consumer.get().accept(remote);
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.messages;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.event.MembershipClusterEventAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.messages.ClusterMessages;
 import io.membership.spring.boot.messages.ClusterRequestHandler;
@@ -19,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
 /**
@@ -28,6 +30,7 @@ import org.springframework.context.annotation.Lazy;
  */
 @AutoConfiguration(after = { MembershipAutoConfiguration.class, MembershipClusterEventAutoConfiguration.class })
 @ConditionalOnBean(Membership.class)
+@Import(ShutdownDeadline.class)
 public final class MembershipMessagesAutoConfiguration {
 
 	@Bean("membership.messagingSupport")
@@ -48,8 +51,8 @@ public final class MembershipMessagesAutoConfiguration {
 	@Bean("membership.requestHandlers")
 	@Lazy(false)
 	RequestHandlerRegistrar membershipRequestHandlers(ConfigurableApplicationContext context, MessagingSupport support,
-			Membership membership) {
-		return new RequestHandlerRegistrar(context, membership, support::createResponder);
+			Membership membership, ShutdownDeadline deadline) {
+		return new RequestHandlerRegistrar(context, membership, deadline, support::createResponder);
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -45,11 +45,11 @@ final class RequestHandlerRegistrar
 
 	private final List<TopicRegistration> registrations = new ArrayList<>();
 
-	RequestHandlerRegistrar(ConfigurableApplicationContext context, Membership node,
+	RequestHandlerRegistrar(ConfigurableApplicationContext context, Membership node, ShutdownDeadline shutdown,
 			Function<RequestHandler, TypedResponder> responderFactory) {
 		this.context = context;
 		this.node = node;
-		this.shutdown = ShutdownDeadline.of(context);
+		this.shutdown = shutdown;
 		this.responderFactory = responderFactory;
 	}
 

@@ -1,6 +1,9 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
@@ -11,7 +14,9 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
  * election role. These events start and stop the Spring Integration endpoints that have
  * the role.
  */
-final class IntegrationLeaderEventAdapter implements LeaderRoleListener {
+final class IntegrationLeaderEventAdapter implements LeaderRoleListener, SmartInitializingSingleton {
+
+	private final ListableBeanFactory beans;
 
 	private final ObjectProvider<LeaderEventPublisher> publishers;
 
@@ -19,8 +24,18 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener {
 	 * Creates an adapter.
 	 * @param publishers provides the application's own publisher, if any
 	 */
-	IntegrationLeaderEventAdapter(ObjectProvider<LeaderEventPublisher> publishers) {
+	IntegrationLeaderEventAdapter(ListableBeanFactory beans, ObjectProvider<LeaderEventPublisher> publishers) {
+		this.beans = beans;
 		this.publishers = publishers;
+	}
+
+	/**
+	 * Spares a role's thread the first search for the publisher. Resolving the publisher
+	 * here would fail an application that has two of them and no role.
+	 */
+	@Override
+	public void afterSingletonsInstantiated() {
+		BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, LeaderEventPublisher.class);
 	}
 
 	@Override

@@ -1,10 +1,13 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
+import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
+
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionBuilder;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -25,6 +28,10 @@ final class OwnerOnlyChildContextInitializer implements ApplicationContextInitia
 		if (beans.getBeanNamesForType(OwnerOnlyJobRegistry.class, true, false).length == 0 && BeanFactoryUtils
 			.beanNamesForTypeIncludingAncestors(beans, OwnerOnlyJobRegistry.class, true, false).length > 0
 				&& beans instanceof BeanDefinitionRegistry registry) {
+			String deadline = ShutdownDeadline.class.getName();
+			if (!registry.containsBeanDefinition(deadline)) {
+				registry.registerBeanDefinition(deadline, new RootBeanDefinition(ShutdownDeadline.class));
+			}
 			register(registry, "membership.ownedWork", "membershipOwnedWork");
 			register(registry, "membership.ownerOnlyBeanPostProcessor", "membershipOwnerOnlyBeanPostProcessor");
 		}

@@ -2,7 +2,9 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.function.Supplier;
 
+import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +14,6 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.support.NoOpCache;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Detects from the call stack that Spring's cache aspect is storing a value. Spring does
@@ -35,7 +36,7 @@ public final class CacheAspectDetector {
 
 	private final String putMethod;
 
-	private final SingletonSupplier<Boolean> isReliable = SingletonSupplier.of(this::verify);
+	private final Supplier<Boolean> isReliable = new MemoizingSupplier<>(this::verify);
 
 	CacheAspectDetector(String putMethod) {
 		this.putMethod = putMethod;
@@ -46,7 +47,7 @@ public final class CacheAspectDetector {
 	 * eviction is safer than a stale entry.
 	 */
 	boolean mayBeCaller() {
-		return isOnStack() || !this.isReliable.obtain();
+		return isOnStack() || !this.isReliable.get();
 	}
 
 	private boolean isOnStack() {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition.BoundCounter;
 
 import org.springframework.beans.factory.BeanFactory;
 
@@ -17,13 +18,16 @@ public final class CacheMeters {
 	private static final CounterDefinition CLEARS = new CounterDefinition("membership.cache.clears",
 			"Caches that were cleared although the application had evicted only keys", "cache", "reason");
 
-	private final BeanFactory beans;
+	private final BoundCounter evictions;
+
+	private final BoundCounter clears;
 
 	/** The names that the application uses for the caches that a manager has renamed. */
 	private final Map<String, String> requestedNames = new ConcurrentHashMap<>(0);
 
 	public CacheMeters(BeanFactory beans) {
-		this.beans = beans;
+		this.evictions = EVICTIONS.bind(beans);
+		this.clears = CLEARS.bind(beans);
 	}
 
 	/**
@@ -35,12 +39,11 @@ public final class CacheMeters {
 	}
 
 	public void countEvictions(String cache, String direction, long count) {
-		EVICTIONS.add(this.beans, count, this.requestedNames.getOrDefault(cache, cache), direction);
+		this.evictions.add(count, this.requestedNames.getOrDefault(cache, cache), direction);
 	}
 
 	public void countClear(String cache, ClearReason reason) {
-		CLEARS.increment(this.beans, this.requestedNames.getOrDefault(cache, cache),
-				reason.name().toLowerCase(Locale.ROOT));
+		this.clears.increment(this.requestedNames.getOrDefault(cache, cache), reason.name().toLowerCase(Locale.ROOT));
 	}
 
 }

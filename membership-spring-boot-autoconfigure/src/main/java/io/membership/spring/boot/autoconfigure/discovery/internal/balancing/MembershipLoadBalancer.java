@@ -3,11 +3,13 @@ package io.membership.spring.boot.autoconfigure.discovery.internal.balancing;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.autoconfigure.discovery.internal.calls.AffinityKeyExtractor;
 import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.EjectedInstanceTracker;
 import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.PassiveHealthCheck;
+import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
 import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +26,6 @@ import org.springframework.cloud.loadbalancer.core.NoopServiceInstanceListSuppli
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.SelectedInstanceCallback;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Adapts {@link LoadBalancingPolicy} to Spring Cloud's load balancer interface. The
@@ -38,7 +39,7 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 
 	private final String service;
 
-	private final SingletonSupplier<ServiceInstanceListSupplier> supplier;
+	private final Supplier<ServiceInstanceListSupplier> supplier;
 
 	private final LoadBalancingPolicy policy;
 
@@ -51,7 +52,7 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 	MembershipLoadBalancer(String service, ObjectProvider<ServiceInstanceListSupplier> supplier,
 			LoadBalancingPolicy policy, AffinityKeyExtractor keyExtractor, @Nullable PassiveHealthCheck healthCheck) {
 		this.service = service;
-		this.supplier = SingletonSupplier.of(() -> supplier.getIfAvailable(NoopServiceInstanceListSupplier::new));
+		this.supplier = new MemoizingSupplier<>(() -> supplier.getIfAvailable(NoopServiceInstanceListSupplier::new));
 		this.policy = policy;
 		this.keyExtractor = keyExtractor;
 		this.healthCheck = healthCheck;
@@ -61,7 +62,7 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 	@SuppressWarnings("rawtypes") // signature is inherited
 	public Mono<Response<ServiceInstance>> choose(Request request) {
 		String key = this.keyExtractor.extract(request);
-		return this.supplier.obtain().get(request).next().map((instances) -> toResponse(instances, key));
+		return this.supplier.get().get(request).next().map((instances) -> toResponse(instances, key));
 	}
 
 	private Response<ServiceInstance> toResponse(List<ServiceInstance> instances, @Nullable String key) {
@@ -72,7 +73,7 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 		ServiceInstance chosen = this.policy.choose(
 				(key != null && this.healthCheck != null) ? this.healthCheck.candidatesFor(key, instances) : instances,
 				key);
-		if (this.supplier.obtain() instanceof SelectedInstanceCallback callback) {
+		if (this.supplier.get() instanceof SelectedInstanceCallback callback) {
 			callback.selectedServiceInstance(chosen);
 		}
 		return new DefaultResponse(chosen);
@@ -88,7 +89,7 @@ final class MembershipLoadBalancer implements ReactorServiceInstanceLoadBalancer
 	 */
 	CompletableFuture<List<LoadBalancerShareReporter.InstanceShare>> explain(List<ServiceInstance> discovered,
 			EjectedInstanceTracker ejections) {
-		return this.supplier.obtain().get().next().defaultIfEmpty(List.of()).map((supplied) -> {
+		return this.supplier.get().get().next().defaultIfEmpty(List.of()).map((supplied) -> {
 			Stream<LoadBalancerShareReporter.InstanceShare> excluded = discovered.stream()
 				.filter((instance) -> !supplied.contains(instance))
 				.map((instance) -> new LoadBalancerShareReporter.InstanceShare(WeightedInstance.name(instance), 0, null,

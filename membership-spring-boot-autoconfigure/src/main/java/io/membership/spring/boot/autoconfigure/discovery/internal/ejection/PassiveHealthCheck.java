@@ -17,6 +17,7 @@ import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceI
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings;
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
 import io.membership.spring.boot.autoconfigure.internal.CounterDefinition;
+import io.membership.spring.boot.autoconfigure.internal.CounterDefinition.BoundCounter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ public final class PassiveHealthCheck implements CallListener {
 
 	private final Map<String, OutlierDetector> outlierDetectors = new ConcurrentHashMap<>();
 
-	private final BeanFactory beans;
+	private final BoundCounter ejectionCounter;
 
 	public PassiveHealthCheck(Membership membership, InstanceMemberResolver memberResolver, ServiceIndex index,
 			EjectedInstanceTracker ejectionTracker, LoadBalancerCacheEvictor cacheEvictor,
@@ -62,7 +63,7 @@ public final class PassiveHealthCheck implements CallListener {
 		this.ejectionTracker = ejectionTracker;
 		this.cacheEvictor = cacheEvictor;
 		this.settings = settings;
-		this.beans = beans;
+		this.ejectionCounter = EJECTIONS.bind(beans);
 	}
 
 	@Override
@@ -147,7 +148,7 @@ public final class PassiveHealthCheck implements CallListener {
 
 	private void onEjected(ServiceInstance instance, Duration ejectionTime, String reason) {
 		this.cacheEvictor.evict(instance.getServiceId(), ejectionTime);
-		EJECTIONS.increment(this.beans, instance.getServiceId().toLowerCase(Locale.ROOT), reason);
+		this.ejectionCounter.increment(instance.getServiceId().toLowerCase(Locale.ROOT), reason);
 	}
 
 	private void evictIfEjected(ServiceInstance instance, @Nullable Duration ejectionTime) {

@@ -11,6 +11,7 @@ import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.HealthEntry;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
+import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
 import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Checks a health group periodically, and publishes the result in a {@link HealthEntry}.
@@ -81,7 +81,7 @@ public final class HealthGroupMonitor extends BeforeOrAfterNodeLifecycle
 		super(phaseBefore(membershipPhase));
 		this.membership = membership;
 		this.group = group;
-		this.check = SingletonSupplier.of(checkFactory);
+		this.check = new MemoizingSupplier<>(checkFactory);
 		this.delayedExecutor = delayedExecutor;
 		this.nanoTime = nanoTime;
 	}

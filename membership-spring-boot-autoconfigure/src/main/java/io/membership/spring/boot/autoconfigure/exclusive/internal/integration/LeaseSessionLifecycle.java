@@ -2,8 +2,9 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
 
 import java.util.function.Supplier;
 
+import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
+
 import org.springframework.context.SmartLifecycle;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Opens and ends this process's session. A session is the database row that shows other
@@ -26,7 +27,7 @@ public final class LeaseSessionLifecycle implements SmartLifecycle {
 	 * beans in dependency order, and ignore their lifecycle phases.
 	 */
 	public LeaseSessionLifecycle(Supplier<JdbcExclusiveWork> exclusiveWork) {
-		this.exclusiveWork = SingletonSupplier.of(exclusiveWork)::obtain;
+		this.exclusiveWork = new MemoizingSupplier<>(exclusiveWork);
 	}
 
 	@Override
