@@ -28,9 +28,11 @@ final class OwnerOnlyChildContextInitializer implements ApplicationContextInitia
 		if (beans.getBeanNamesForType(OwnerOnlyJobRegistry.class, true, false).length == 0 && BeanFactoryUtils
 			.beanNamesForTypeIncludingAncestors(beans, OwnerOnlyJobRegistry.class, true, false).length > 0
 				&& beans instanceof BeanDefinitionRegistry registry) {
-			String deadline = ShutdownDeadline.class.getName();
-			if (!registry.containsBeanDefinition(deadline)) {
-				registry.registerBeanDefinition(deadline, new RootBeanDefinition(ShutdownDeadline.class));
+			if (beans.getBeanNamesForType(ShutdownDeadline.class, true, false).length == 0) {
+				// The parent's deadline is a candidate too if its name differs
+				RootBeanDefinition deadline = new RootBeanDefinition(ShutdownDeadline.class);
+				deadline.setPrimary(true);
+				registry.registerBeanDefinition("membership.shutdownDeadline", deadline);
 			}
 			register(registry, "membership.ownedWork", "membershipOwnedWork");
 			register(registry, "membership.ownerOnlyBeanPostProcessor", "membershipOwnerOnlyBeanPostProcessor");
