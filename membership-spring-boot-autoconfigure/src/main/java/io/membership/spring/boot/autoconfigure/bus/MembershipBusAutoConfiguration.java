@@ -91,6 +91,12 @@ public final class MembershipBusAutoConfiguration {
 		return new BusEventReceiver(transport, converter, matcher, turn, context);
 	}
 
+	@Bean("membership.busBeanWarmUp")
+	@ConditionalOnBean(Membership.class)
+	BusBeanWarmUp membershipBusBeanWarmUp(ConfigurableListableBeanFactory beans) {
+		return new BusBeanWarmUp(beans);
+	}
+
 	/** Configuration for applications that take part in rolling refreshes. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnBean(Membership.class)
