@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
-import org.springframework.beans.factory.BeanFactoryUtils;
+import io.membership.spring.boot.autoconfigure.internal.TypeSearchWarmUp;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -35,7 +36,7 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener, SmartIn
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {
-		BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, LeaderEventPublisher.class);
+		TypeSearchWarmUp.search(this.beans, LeaderEventPublisher.class);
 	}
 
 	@Override

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
+import io.membership.spring.boot.autoconfigure.internal.TypeSearchWarmUp;
 import io.membership.support.LogThrottle;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -50,6 +51,9 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	 */
 	abstract @Nullable Object intercept(MethodInvocation call, TaskOwnershipTable table) throws Throwable;
 
+	/** Returns the type of the bean that {@link #recoverOrphans} restarts tasks with. */
+	abstract Class<?> restarterType();
+
 	/**
 	 * Restarts the tasks of dead processes. If a task's row remains in the table
 	 * afterward, a later call of this method receives the task again.
@@ -93,6 +97,7 @@ public abstract class AbstractTaskRecovery implements BeanPostProcessor {
 	 */
 	public void attach(LeaseCoordinator coordinator, String applicationName) {
 		this.ownershipTable = new TaskOwnershipTable(this.kind + " of " + applicationName, coordinator);
+		TypeSearchWarmUp.search(this.beans, this.repository, restarterType());
 	}
 
 	void recoverAll() {

@@ -146,6 +146,11 @@ public final class BatchJobRecovery extends AbstractTaskRecovery {
 	}
 
 	@Override
+	Class<?> restarterType() {
+		return JobOperator.class;
+	}
+
+	@Override
 	void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table) {
 		orphans.forEach((id, session) -> {
 			try {

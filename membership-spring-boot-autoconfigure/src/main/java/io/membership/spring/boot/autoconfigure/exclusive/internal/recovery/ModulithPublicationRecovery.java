@@ -60,6 +60,11 @@ public final class ModulithPublicationRecovery extends AbstractTaskRecovery {
 	}
 
 	@Override
+	Class<?> restarterType() {
+		return IncompleteEventPublications.class;
+	}
+
+	@Override
 	void recoverOrphans(Map<String, Long> orphans, TaskOwnershipTable table) {
 		logger.info("Crashed or stopped instances left Spring Modulith event publications incomplete. This "
 				+ "instance is resubmitting them: count={}", orphans.size());
