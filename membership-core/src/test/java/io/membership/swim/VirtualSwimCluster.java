@@ -83,7 +83,12 @@ public final class VirtualSwimCluster {
 
 	/** Creates a node without starting it. */
 	public VirtualNode node(int number, MembershipOptions options) {
-		return add(new VirtualNode(this, uri(number), options, this.random.split()));
+		return node(uri(number), options);
+	}
+
+	/** Creates a node with any URI, without starting it. */
+	public VirtualNode node(MemberUri uri, MembershipOptions options) {
+		return add(new VirtualNode(this, uri, options, this.random.split()));
 	}
 
 	/** Creates a node with extensions off, without starting it. */

@@ -84,6 +84,11 @@ public final class PiggybackSender {
 		this.limiter.send(to, startPacket(to, pingOf(data), true).message());
 	}
 
+	/** Sends a PING that carries not even the states of this node and the recipient. */
+	public void pingWithoutRumors(MemberUri to, ProbeData data) {
+		this.limiter.send(to, pingOf(data).apply(List.of()));
+	}
+
 	/**
 	 * Resends a PING without queued rumors, to detect a refusal.
 	 */

@@ -2,6 +2,26 @@
  * Joining and leaving a cluster. This package contacts seed nodes and previously known
  * members, and warns when none of them responds. It also announces graceful leaves, and
  * reaps members that died or left long ago. This package is not public API.
+ *
+ * <h2>Aliases</h2>
+ *
+ * An <em>alias</em> is a seed that leads to a member, but is not that member's URI: a
+ * host name, a second address, a port forward or a virtual address. A node drops a PING
+ * whose target is an alias, and the sender then repeats the PING by TCP. A seed that may
+ * be an alias therefore gets an <em>echo</em>, which is a PING without rumors that names
+ * its sender as the target. Every release and Tarantool send it back under their own URI.
+ * <ul>
+ * <li><b>A seed needs no contact while the member that last answered at it is alive.</b>
+ * An answer from any other node leads to an ordinary PING of that node. The answer itself
+ * adds no member and validates no address.</li>
+ * <li><b>An ordinary PING of the seed follows at once if the echo leads to no member,</b>
+ * so that a seed is still found if UDP is blocked.</li>
+ * <li><b>Aliases are checked again,</b> because an alias can move to another part of a
+ * split cluster while its member stays alive. The members share these checks, so a seed's
+ * load hardly grows with their number.</li>
+ * </ul>
+ * {@code ClusterJoiner} decides when a seed is missing, {@code SeedPinger} sends the
+ * echoes, and {@code SeedAliases} keeps the answers and paces the checks.
  */
 @NullMarked
 package io.membership.swim.join;

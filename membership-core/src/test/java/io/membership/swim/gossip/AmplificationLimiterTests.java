@@ -181,7 +181,7 @@ class AmplificationLimiterTests {
 	@Test
 	void configuredSeedNeedsNoValidation() {
 		nodeWithLargeState(MembershipOptions.DEFAULTS).protocol().join(List.of(THIRD), 0);
-		this.cluster.advance(MOMENT);
+		this.cluster.advance(MembershipOptions.DEFAULTS.ackTimeout().plus(MOMENT));
 		assertThat(receivedBytes()).isGreaterThan(1400);
 	}
 

@@ -1,0 +1,25 @@
+package io.membership.swim.join;
+
+import io.membership.MemberUri;
+
+/** Sends the PINGs with which a node finds other members. */
+public interface Pings {
+
+	/** Pings an address that the application has supplied. */
+	void ping(MemberUri address);
+
+	/** Pings an address that a packet has named, within the limit on traffic to it. */
+	void pingUntrusted(MemberUri address);
+
+	/**
+	 * Sends an echo to an address that the application has supplied.
+	 * @param fromNewPort whether to use a new source port, because a load balancer sends
+	 * all packets from one port to the same node
+	 * @return the timestamp of the echo
+	 */
+	long echo(MemberUri address, boolean fromNewPort);
+
+	/** Broadcasts a PING to a UDP port on the local networks. */
+	void broadcast(int port);
+
+}

@@ -1,0 +1,190 @@
+package io.membership.swim.join;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.membership.MemberStatus;
+import io.membership.MemberUri;
+import io.membership.MembershipOptions;
+import io.membership.support.BoundedMap;
+import io.membership.swim.state.MemberTable;
+import io.membership.swim.state.PauseAwareClock;
+import io.membership.swim.state.ProtocolEnvironment;
+
+/**
+ * Contacts one seed, with an ordinary PING or with an echo, and knows for which member a
+ * seed stands. The package's description explains aliases and echoes.
+ */
+final class SeedPinger {
+
+	/** The number of addresses of a host name to which the transport sends a packet. */
+	private static final int MAX_ANSWERS = 4;
+
+	private static final int MAX_ECHOES = 256;
+
+	private final ProtocolEnvironment environment;
+
+	private final Supplier<MembershipOptions> options;
+
+	private final PauseAwareClock clock;
+
+	private final MemberTable table;
+
+	private final Pings pings;
+
+	private final SeedAliases aliases = new SeedAliases();
+
+	/** The latest echo to each seed. */
+	private final Map<MemberUri, Echo> echoes = new BoundedMap<>(MAX_ECHOES);
+
+	SeedPinger(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
+			MemberTable table, Pings pings) {
+		this.environment = environment;
+		this.options = options;
+		this.clock = clock;
+		this.table = table;
+		this.pings = pings;
+	}
+
+	/**
+	 * Returns the member that a seed stands for. A node that is alone trusts no earlier
+	 * answer, because a virtual address may have led to the node itself.
+	 */
+	MemberUri memberAt(MemberUri seed) {
+		return this.table.hasAlivePeer() ? lastMemberAt(seed) : seed;
+	}
+
+	/** Works like {@link #memberAt}, but also while this node is alone. */
+	MemberUri lastMemberAt(MemberUri seed) {
+		return this.table.isUnknown(seed) ? this.aliases.memberAt(seed) : seed;
+	}
+
+	/**
+	 * Contacts a missing seed. A node that is alone begins with an ordinary PING, which
+	 * saves a round trip, unless the seed is most likely an alias.
+	 */
+	void contact(MemberUri seed) {
+		if (this.table.isUnknown(seed)
+				&& (this.table.hasAlivePeer() || (isHostName(seed) && !isHostName(this.table.selfUri())))) {
+			sendEcho(seed, false);
+		}
+		else {
+			this.pings.ping(seed);
+		}
+	}
+
+	private static boolean isHostName(MemberUri uri) {
+		return uri.ipv4Address() == null && !uri.host().contains(":");
+	}
+
+	/**
+	 * Checks an alias if one is due. A suspect member is left to the failure detector,
+	 * because it may be overloaded.
+	 */
+	void checkAlias() {
+		MemberUri alias = this.table.hasAlivePeer() ? this.aliases.nextToCheck(this.table.aliveCount()) : null;
+		if (alias != null && this.table.isUnknown(alias)
+				&& !this.table.hasStatus(memberAt(alias), MemberStatus.SUSPECT)) {
+			sendEcho(alias, this.table.hasStatus(memberAt(alias), MemberStatus.ALIVE));
+		}
+	}
+
+	private void sendEcho(MemberUri seed, boolean isCheck) {
+		Echo earlier = this.echoes.get(seed);
+		if (earlier != null && earlier.timer.isScheduled()) {
+			return;
+		}
+		Echo echo = new Echo(seed, isCheck, this.clock.responseTimer());
+		this.echoes.put(seed, echo);
+		Duration timeout = this.options.get().ackTimeout();
+		echo.timer.schedule(this.table.hasAlivePeer() ? timeout : timeout.dividedBy(2), () -> onUnanswered(echo));
+		echo.timestamp = this.pings.echo(seed, isCheck);
+	}
+
+	/**
+	 * A firewall may reject the other port of a check, so the node's own port gets a try.
+	 * The ordinary PING comes last, because only it is repeated by TCP.
+	 */
+	private void onUnanswered(Echo echo) {
+		if (this.table.hasLeft() || !this.table.isUnknown(echo.seed)) {
+			return;
+		}
+		if (echo.isCheck) {
+			sendEcho(echo.seed, false);
+			return;
+		}
+		if (this.table.isAliveOrSuspect(lastMemberAt(echo.seed))) {
+			this.aliases.onNoAnswer(echo.seed);
+		}
+		this.pings.ping(echo.seed);
+	}
+
+	/**
+	 * Handles a PING that this node addressed to itself, and that a node has sent back.
+	 * @return whether the PING is an echo to a seed
+	 */
+	boolean onEchoReturned(long timestamp, MemberUri sender) {
+		Echo echo = this.echoes.values()
+			.stream()
+			.filter((sent) -> sent.timestamp == timestamp && sent.answers < MAX_ANSWERS)
+			.findAny()
+			.orElse(null);
+		if (echo == null) {
+			return false;
+		}
+		echo.answers++;
+		this.aliases.onAnswer(echo.seed, sender, this.environment.random());
+		if (echo.isCheck && echo.answers > 1) {
+			this.aliases.skipCheck();
+		}
+		if (sender.equals(echo.seed)) {
+			echo.timer.cancel();
+			this.pings.ping(sender);
+			return true;
+		}
+		echo.timer.schedule(this.options.get().ackTimeout(), () -> pingUnlessJoined(echo.seed));
+		if (!this.table.isAliveOrSuspect(sender) && !this.table.isSelf(sender)) {
+			this.pings.pingUntrusted(sender);
+		}
+		return true;
+	}
+
+	/**
+	 * An answer may be of no use, because it came from this node or its sender's name
+	 * does not resolve yet. The rumors of an ordinary PING then let the seed find this
+	 * node.
+	 */
+	private void pingUnlessJoined(MemberUri seed) {
+		if (!this.table.hasLeft() && !this.table.isAliveOrSuspect(memberAt(seed))) {
+			this.pings.ping(seed);
+		}
+	}
+
+	/** Forgets the aliases that need no further check. */
+	void retainAliases(Predicate<MemberUri> isNeeded) {
+		this.aliases.retain(isNeeded);
+	}
+
+	private static final class Echo {
+
+		private final MemberUri seed;
+
+		private final boolean isCheck;
+
+		private final PauseAwareClock.Timer timer;
+
+		private long timestamp;
+
+		private int answers;
+
+		Echo(MemberUri seed, boolean isCheck, PauseAwareClock.Timer timer) {
+			this.seed = seed;
+			this.isCheck = isCheck;
+			this.timer = timer;
+		}
+
+	}
+
+}
