@@ -46,7 +46,9 @@ public final class PeerAddressLearner {
 	 */
 	void learn(Message message, InetSocketAddress source, MemberUri self) {
 		if (!this.isTarantoolMode.getAsBoolean()) {
-			if (message.sender() != null && !self.equals(message.sender())) {
+			// An echo may come from a temporary port
+			boolean isEcho = message instanceof Message.Ping ping && ping.isEcho();
+			if (message.sender() != null && !self.equals(message.sender()) && !isEcho) {
 				this.addressBook.onPacket(message.sender(), source);
 			}
 			for (Rumor rumor : message.rumors()) {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -60,7 +59,7 @@ class SeedAliasTests {
 		node.protocol().join(List.of(seed.uri()), 0);
 		seed.introduceTo(node);
 		this.cluster.advance(Duration.ofMinutes(1));
-		assertThat(seed.received(Message.Ping.class)).isNotEmpty().noneMatch(SeedAliasTests::isEcho);
+		assertThat(seed.received(Message.Ping.class)).isNotEmpty().noneMatch(Message.Ping::isEcho);
 	}
 
 	@ParameterizedTest
@@ -76,7 +75,7 @@ class SeedAliasTests {
 		List<VirtualNode> nodes = formThroughAlias();
 		int before = this.cluster.packetCount();
 		this.cluster.advance(PERIOD.multipliedBy(150));
-		assertThat(this.alias.received).hasSize(10).allMatch(SeedAliasTests::isEcho);
+		assertThat(this.alias.received).hasSize(10).allMatch(Message.Ping::isEcho);
 		assertThat(this.cluster.packetCount() - before).isLessThan((int) (1.1 * 150 * 2 * nodes.size()));
 	}
 
@@ -101,7 +100,7 @@ class SeedAliasTests {
 		this.alias.leadTo();
 		this.cluster.until("a check arrives", CHECK_INTERVAL, () -> !this.alias.received.isEmpty());
 		this.cluster.advance(ACK_TIMEOUT.multipliedBy(2).plus(MOMENT));
-		assertThat(this.alias.received).map(SeedAliasTests::isEcho).containsExactly(true, true, false);
+		assertThat(this.alias.received).map(Message.Ping::isEcho).containsExactly(true, true, false);
 		this.alias.received.clear();
 		this.cluster.advance(PERIOD.multipliedBy(4));
 		assertThat(this.alias.received).as("the rounds for a missing seed").hasSizeGreaterThan(2);
@@ -128,7 +127,7 @@ class SeedAliasTests {
 		this.alias.leadTo(node);
 		join(node);
 		this.cluster.advance(ACK_TIMEOUT.plus(MOMENT));
-		assertThat(this.alias.received).map(SeedAliasTests::isEcho).containsExactly(true, false);
+		assertThat(this.alias.received).map(Message.Ping::isEcho).containsExactly(true, false);
 		this.alias.leadTo(start(1));
 		this.cluster.until("the node joins", PERIOD, () -> node.seesAlive(2));
 	}
@@ -189,10 +188,6 @@ class SeedAliasTests {
 	private void join(VirtualNode node) {
 		this.cluster.alias(this.alias.uri(), this.alias);
 		node.protocol().join(List.of(this.alias.uri()), 0);
-	}
-
-	private static boolean isEcho(Message.Ping ping) {
-		return Objects.equals(ping.data().source(), ping.data().target()) && ping.rumors().isEmpty();
 	}
 
 	/** Records the PINGs to an address, and passes them to the nodes behind it. */
