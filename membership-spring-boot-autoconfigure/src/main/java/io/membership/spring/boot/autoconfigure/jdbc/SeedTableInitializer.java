@@ -36,10 +36,15 @@ final class SeedTableInitializer {
 	}
 
 	/**
-	 * Creates the table, or throws an exception that explains how to create it.
+	 * Creates the table, or throws an exception that explains how to create it. Does
+	 * nothing if the table can be read. Either another node has just created it, or the
+	 * database refuses writes, which the caller's next attempt reports.
 	 * @param missing the failure that suggests that the table is missing
 	 */
 	void create(DataAccessException missing) {
+		if (this.table.exists()) {
+			return;
+		}
 		SchemaScript script = script();
 		if (!script.shouldRun(this.mode)) {
 			throw new IllegalStateException(
@@ -71,7 +76,11 @@ final class SeedTableInitializer {
 	private void run(SchemaScript script) {
 		try {
 			script.run(SeedTable.DEFAULT_NAME, this.table.name());
-			logger.info("Created the database table {}, which nodes use to find each other", this.table.name());
+			// The script also succeeds if the table exists, but this user cannot access
+			// it
+			if (this.table.exists()) {
+				logger.info("Created the database table {}, which nodes use to find each other", this.table.name());
+			}
 		}
 		catch (DataAccessException ex) {
 			// Another node that started at the same time may have created the table

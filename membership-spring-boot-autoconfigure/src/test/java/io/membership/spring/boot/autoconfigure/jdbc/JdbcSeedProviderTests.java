@@ -31,6 +31,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -40,7 +41,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 
 /**
  * Tests for {@link JdbcSeedProvider}, {@link SeedTable} and {@link SeedTableInitializer}.
@@ -211,7 +214,7 @@ class JdbcSeedProviderTests {
 		Statement statement = other.getConnection().createStatement();
 		given(statement.getUpdateCount()).willReturn(-1);
 		given(statement.getWarnings()).willReturn(null);
-		new SeedTableInitializer(other, new SeedTable(other, "NODES"), DatabaseInitializationMode.ALWAYS)
+		new SeedTableInitializer(other, new SeedTable(this.dataSource, "NODES"), DatabaseInitializationMode.ALWAYS)
 			.create(new BadSqlGrammarException("", "", new SQLException()));
 		then(statement).should().execute(ArgumentMatchers.startsWith("CREATE TABLE NODES ("));
 		assertThat(output).doesNotContain("NODES is in an in-memory database");
@@ -232,6 +235,31 @@ class JdbcSeedProviderTests {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> provider(table, DatabaseInitializationMode.NEVER, "default", "default").seeds())
 			.withMessageContainingAll("MEMBERSHIP_SEED", "membership.jdbc.initialize-schema", "schema-h2.sql");
+	}
+
+	@Test
+	void readOnlyDatabaseIsNotReportedAsAMissingTable() {
+		provider("one:3301").seeds();
+		SeedTable table = spy(new SeedTable(this.dataSource, SeedTable.DEFAULT_NAME));
+		DataAccessException readOnly = new UncategorizedSQLException("", "", new SQLException("read-only", "25006"));
+		willThrow(readOnly).given(table).renew("default", "one:3301", this.now.toEpochMilli());
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> provider(table, DatabaseInitializationMode.NEVER, "default", "default").seeds())
+			.isSameAs(readOnly);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void logsTheCreationOnlyIfTheTableBecomesUsable(CapturedOutput output) {
+		client().sql("CREATE TABLE UNUSABLE (OTHER INT)").update();
+		assertThatExceptionOfType(BadSqlGrammarException.class)
+			.isThrownBy(() -> provider(new SeedTable(this.dataSource, "UNUSABLE"), DatabaseInitializationMode.ALWAYS,
+					"default", "default")
+				.seeds());
+		provider(new SeedTable(this.dataSource, "FRESH"), DatabaseInitializationMode.ALWAYS, "default", "default")
+			.seeds();
+		assertThat(output).contains("Created the database table FRESH")
+			.doesNotContain("Created the database table UNUSABLE");
 	}
 
 	@Test
