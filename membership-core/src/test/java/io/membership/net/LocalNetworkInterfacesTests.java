@@ -17,10 +17,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import io.membership.process.ChildProcess;
 import io.membership.process.JavaCommand;
 import io.membership.test.CapturedLog;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +34,23 @@ class LocalNetworkInterfacesTests {
 
 	@RegisterExtension
 	final CapturedLog log = new CapturedLog(LocalNetworkInterfaces.class).onTestThread();
+
+	@ParameterizedTest
+	@CsvSource(textBlock = """
+			10.9.0.1, 24, 10.9.0.127, 10.9.0.127
+			10.9.0.1, 24, 0.0.0.0,    10.9.0.255
+			10.9.0.1, 12, 0.0.0.0,    10.15.255.255
+			10.9.0.1, 30, 0.0.0.0,    10.9.0.3
+			10.9.0.0, 31, 0.0.0.0,    10.9.0.1
+			10.9.0.1, 31, 0.0.0.0,    10.9.0.0
+			10.9.0.1, 32, 0.0.0.0,    10.9.0.1
+			10.9.0.1,  0, 0.0.0.0,    10.9.0.1
+			10.9.0.1, 24,        ,    10.9.0.1
+			""")
+	void broadcastAddressIsDerivedIfNoneIsConfigured(InetAddress local, int prefixLength,
+			@Nullable InetAddress reported, InetAddress expected) {
+		assertThat(LocalNetworkInterfaces.broadcastAddress(local, prefixLength, reported)).isEqualTo(expected);
+	}
 
 	@Test
 	void repeatedFailureToListTheInterfacesIsLoggedOnce() {
