@@ -46,7 +46,7 @@ class DualStackSeedTests {
 
 	private static Platform dualStackDns() {
 		AddressBook.Lookup names = (host) -> host.equals("seed")
-				? new InetAddress[] { InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.1") }
+				? new InetAddress[] { InetAddress.getAllByName("::1")[0], InetAddress.getAllByName("127.0.0.1")[0] }
 				: LoopbackPlatform.INSTANCE.names().allByName(host);
 		return (Platform) Proxy.newProxyInstance(Platform.class.getClassLoader(), new Class<?>[] { Platform.class },
 				(proxy, method, arguments) -> method.getName().equals("names") ? names

@@ -19,7 +19,7 @@ class RequiredTcpPortTests {
 	@ParameterizedTest
 	@CsvSource({ "AUTO, This node receives messages", "TCP, membership.transport is tcp" })
 	void failureSaysWhyThePortIsNeeded(MembershipTransport transport, String reason) throws IOException {
-		try (ServerSocket other = new ServerSocket(ServerPorts.free(), 1, InetAddress.getByName("127.0.0.1"));
+		try (ServerSocket other = new ServerSocket(ServerPorts.free(), 1, InetAddress.getLoopbackAddress());
 				Membership node = Membership.builder()
 					.bindAddress("127.0.0.1")
 					.allowUnprotectedMessages(true)
