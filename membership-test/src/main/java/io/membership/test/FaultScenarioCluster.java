@@ -88,6 +88,8 @@ final class FaultScenarioCluster implements AutoCloseable {
 
 	private final ReachabilityHistory reachability;
 
+	private final String[] configuredSeeds;
+
 	private Duration nextCheck = CHECK_INTERVAL;
 
 	private Encryption encryption;
@@ -125,6 +127,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 			this.checkers.add(new KeyOwnershipChecker(this));
 		}
 		this.hostsAllocated = scenario.size();
+		this.configuredSeeds = scenario.has(FaultScenarioSetting.ALIASED) ? createAliases() : seeds();
 		IntStream.range(0, scenario.size()).forEach((number) -> start(addressOf(number), name(number), portOf(number)));
 		publishSeedRecords(new SplittableRandom(scenario.seed()));
 		run(Duration.ofSeconds(10));
@@ -181,6 +184,30 @@ final class FaultScenarioCluster implements AutoCloseable {
 		return IntStream.range(0, count).mapToObj(this::seed).toArray(String[]::new);
 	}
 
+	/**
+	 * Returns the seeds with an alias in place of the first one, and of most others. The
+	 * choice has its own random source, so that it changes no other choice.
+	 */
+	private String[] createAliases() {
+		if (this.scenario.has(FaultScenarioSetting.LOOKED_UP)) {
+			return new String[] { SEED_DNS_NAME + ":" + PORT };
+		}
+		SplittableRandom random = new SplittableRandom(~this.scenario.seed()).split().split();
+		String[] seeds = seeds();
+		for (int number = 0; number < seeds.length; number++) {
+			if (number == 0 || random.nextInt(4) != 0) {
+				MemberUri seed = MemberUri.parse(seeds[number]);
+				String alias = "alias" + number;
+				this.network.locked(() -> {
+					this.network.names().setAlias(alias, seed.host());
+					return true;
+				});
+				seeds[number] = alias + ":" + seed.port();
+			}
+		}
+		return seeds;
+	}
+
 	private String seed(int number) {
 		String name = name(number);
 		return ((name != null) ? name : addressOf(number)) + ":" + portOf(number);
@@ -201,7 +228,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 			.platform(host)
 			.port(port)
 			.advertisedHost(name)
-			.seeds(seeds())
+			.seeds(this.configuredSeeds)
 			.encryption(this.encryption)
 			.allowUnprotectedMessages(true)
 			.options(isTarantool ? this.scenario.tarantoolOptions(number) : this.scenario.options(number))
@@ -517,7 +544,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 			.platform(host)
 			.advertisedHost(node.uri().host())
 			.port(node.uri().port())
-			.seeds(seeds())
+			.seeds(this.configuredSeeds)
 			.encryption(this.encryption)
 			.options(node.membership().options())
 			.build();

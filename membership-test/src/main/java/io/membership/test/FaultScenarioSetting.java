@@ -68,6 +68,12 @@ enum FaultScenarioSetting {
 	 * Every second member acts as a Tarantool node: it uses no protocol extensions and
 	 * has a suspect timeout of 20 s. The member keeps this role when it restarts.
 	 */
-	TARANTOOL
+	TARANTOOL,
+
+	/**
+	 * Members list seeds under names that no member advertises. With {@link #LOOKED_UP},
+	 * they list the shared DNS name as an ordinary host.
+	 */
+	ALIASED
 
 }

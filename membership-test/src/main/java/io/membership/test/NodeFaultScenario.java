@@ -178,6 +178,13 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 				List.of(randomFault(List.of(InjectedFault.Kind.SLOW_MEMBERS), new SplittableRandom(this.seed))));
 	}
 
+	/** Returns this scenario with seeds that are not spelled like the members' URIs. */
+	NodeFaultScenario withAliases() {
+		Set<FaultScenarioSetting> extended = EnumSet.of(FaultScenarioSetting.ALIASED);
+		extended.addAll(this.settings);
+		return new NodeFaultScenario(this.seed, this.size, List.copyOf(extended), this.faults);
+	}
+
 	private static int logUniform(int min, int max, SplittableRandom random) {
 		return (int) Math.round(min * Math.pow((double) max / min, random.nextDouble()));
 	}

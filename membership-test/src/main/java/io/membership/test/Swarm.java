@@ -99,11 +99,12 @@ public final class Swarm {
 	/** Returns a scenario, and the variants of it that its seed selects. */
 	private static List<NodeFaultScenario> variantsOf(NodeFaultScenario scenario) {
 		return switch (Math.floorMod(scenario.seed(), 3)) {
-			case 0 ->
-				List.of(scenario, scenario.withOverload(), scenario.withSlowMembers(), scenario.withDeafMembers());
-			case 1 -> List.of(scenario, scenario.withTarantoolRestart(), scenario.withLongOverload());
+			case 0 -> List.of(scenario, scenario.withOverload(), scenario.withSlowMembers(), scenario.withDeafMembers(),
+					scenario.withAliases());
+			case 1 ->
+				List.of(scenario, scenario.withTarantoolRestart(), scenario.withLongOverload(), scenario.withAliases());
 			default -> List.of(scenario, scenario.withTarantoolRestart(), scenario.withLongDeadMembers(),
-					scenario.withDeafMembers());
+					scenario.withDeafMembers(), scenario.withTarantoolRestart().withAliases());
 		};
 	}
 

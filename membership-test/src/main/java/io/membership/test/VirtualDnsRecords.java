@@ -28,6 +28,8 @@ final class VirtualDnsRecords {
 
 	private final Map<String, List<MemberUri>> services = new HashMap<>();
 
+	private final Map<String, String> canonicalNames = new HashMap<>();
+
 	/** Returns the address of the named host, and allocates one on first use. */
 	InetAddress host(String name) {
 		return this.hosts.computeIfAbsent(name, this::allocate);
@@ -52,6 +54,11 @@ final class VirtualDnsRecords {
 		this.addressRecords.put(name, addresses);
 	}
 
+	/** Lets an alias resolve as another name or an address does, like a CNAME record. */
+	void setAlias(String alias, String canonicalName) {
+		this.canonicalNames.put(alias, canonicalName);
+	}
+
 	/** Sets the SRV records of a service. */
 	void setService(String service, List<MemberUri> targets) {
 		this.services.put(service, targets);
@@ -61,8 +68,9 @@ final class VirtualDnsRecords {
 	 * Returns the addresses of a name, or an empty array if the name does not resolve.
 	 */
 	InetAddress[] lookUp(String name) {
-		List<InetAddress> addresses = this.addressRecords.get(name);
-		return (addresses != null) ? addresses.toArray(InetAddress[]::new) : new InetAddress[] { host(name) };
+		String canonicalName = this.canonicalNames.getOrDefault(name, name);
+		List<InetAddress> addresses = this.addressRecords.get(canonicalName);
+		return (addresses != null) ? addresses.toArray(InetAddress[]::new) : new InetAddress[] { host(canonicalName) };
 	}
 
 	List<MemberUri> lookUpService(String service) {

@@ -68,6 +68,13 @@ class SwarmTests {
 	}
 
 	@ParameterizedTest
+	@Tag(TestSeeds.SWEEP)
+	@MethodSource("seedsOfNodes")
+	void nodesWithAliasesAsSeedsConvergeInTimeAfterRandomFaults(long seed) {
+		NodeFaultScenario.random(vary(seed)).withAliases().run();
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "half_cut:1+9000,deaf:2+9000", "stutter_and_cut:3+0", "stop:4+0" })
 	void eventOwnershipAndLifelineGuaranteesHoldAfterEachFault(String faults) {
 		FaultScenario.parse("nodes/1/4/lifelines,events,owners,one_seed,one_by_one/" + faults).run();
