@@ -145,7 +145,7 @@ public final class VirtualSwimCluster {
 	 * Overrides the recipient of a URI for one sender. Packets that {@code from} sends to
 	 * {@code name} then arrive at {@code to}.
 	 */
-	void route(Endpoint from, MemberUri name, Endpoint to) {
+	public void route(Endpoint from, MemberUri name, Endpoint to) {
 		this.routes.put(new Route(from, name), to);
 	}
 

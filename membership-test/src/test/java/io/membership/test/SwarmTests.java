@@ -131,6 +131,11 @@ class SwarmTests {
 	}
 
 	@Test
+	void memberWithoutExtensionsRejoinsThroughAnAliasAfterItsLeave() {
+		FaultScenario.parse("nodes/8/10/named,one_seed,tarantool,aliased/restart_tarantool:53029+0").run();
+	}
+
+	@Test
 	void keysHaveOwnersAgainAfterADuplicateAtTheAddressOfASeed() {
 		FaultScenario.parse("nodes/105/2/owners,lifelines/twin:7+0").run();
 	}

@@ -308,6 +308,9 @@ public final class PacketSender {
 		@Override
 		public void sendTo(InetSocketAddress address) {
 			this.remaining++;
+			if (this.message instanceof Message.Ping ping && ping.isEcho()) {
+				PacketSender.this.tcpFallback.renewConnection(address);
+			}
 			if (PacketSender.this.tcpFallback.probeRefusal(nextPacket(), address,
 					retryablePing(this.to, this.message, this.packet), this::complete)) {
 				PacketSender.this.observer.sent(this.message.type(), this.packet.length);

@@ -171,6 +171,15 @@ public final class TcpConnectionPool {
 		close(to);
 	}
 
+	/** Lets the next packet to an address open a new connection. */
+	void renew(InetSocketAddress to) {
+		PooledConnection connection = this.connections.get(to);
+		if (connection != null && connection.isOpen) {
+			close(to);
+			resetBackoff(to);
+		}
+	}
+
 	private void countLoss(OutboundPacket packet) {
 		if (packet.onRefused() != null) {
 			this.onLost.run();

@@ -279,6 +279,11 @@ public final class TcpFallback {
 				}));
 	}
 
+	/** Closes the connection to an address, because a load balancer may have moved. */
+	void renewConnection(InetSocketAddress to) {
+		this.connections.renew(to);
+	}
+
 	private void countSendFailure() {
 		this.observer.dropped(DropReason.SEND_FAILED);
 	}

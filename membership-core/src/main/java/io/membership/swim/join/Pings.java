@@ -13,8 +13,8 @@ public interface Pings {
 
 	/**
 	 * Sends an echo to an address that the application has supplied.
-	 * @param fromNewPort whether to use a new source port, because a load balancer sends
-	 * all packets from one port to the same node
+	 * @param fromNewPort whether to use a new source port or connection, because a load
+	 * balancer sends all packets from one port to the same node
 	 * @return the timestamp of the echo
 	 */
 	long echo(MemberUri address, boolean fromNewPort);

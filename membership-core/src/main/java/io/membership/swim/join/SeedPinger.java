@@ -39,6 +39,8 @@ final class SeedPinger {
 	/** The latest echo to each seed. */
 	private final Map<MemberUri, Echo> echoes = new BoundedMap<>(MAX_ECHOES);
 
+	private final Map<MemberUri, Boolean> pinged = new BoundedMap<>(MAX_ECHOES);
+
 	SeedPinger(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			MemberTable table, Pings pings) {
 		this.environment = environment;
@@ -72,6 +74,19 @@ final class SeedPinger {
 		}
 		else {
 			this.pings.ping(seed);
+			echoIfNotCalledBack(seed);
+		}
+	}
+
+	/**
+	 * The node at an alias normally learns of this node from the PING, and contacts it.
+	 * Without extensions, this node may still count as having left, and gets no contact.
+	 */
+	private void echoIfNotCalledBack(MemberUri seed) {
+		if (this.table.isTarantoolMode() && this.table.isUnknown(seed) && this.pinged.put(seed, true) != null) {
+			Echo echo = new Echo(seed, false, this.clock.responseTimer());
+			this.echoes.put(seed, echo);
+			echo.timestamp = this.pings.echo(seed, false);
 		}
 	}
 
@@ -87,10 +102,13 @@ final class SeedPinger {
 		MemberUri alias = this.table.hasAlivePeer() ? this.aliases.nextToCheck(this.table.aliveCount()) : null;
 		if (alias != null && this.table.isUnknown(alias)
 				&& !this.table.hasStatus(memberAt(alias), MemberStatus.SUSPECT)) {
-			sendEcho(alias, this.table.hasStatus(memberAt(alias), MemberStatus.ALIVE));
+			sendEcho(alias, true);
 		}
 	}
 
+	/**
+	 * An ordinary PING follows an unanswered echo, because only it is repeated by TCP.
+	 */
 	private void sendEcho(MemberUri seed, boolean isCheck) {
 		Echo earlier = this.echoes.get(seed);
 		if (earlier != null && earlier.timer.isScheduled()) {
@@ -99,26 +117,18 @@ final class SeedPinger {
 		Echo echo = new Echo(seed, isCheck, this.clock.responseTimer());
 		this.echoes.put(seed, echo);
 		Duration timeout = this.options.get().ackTimeout();
-		echo.timer.schedule(this.table.hasAlivePeer() ? timeout : timeout.dividedBy(2), () -> onUnanswered(echo));
-		echo.timestamp = this.pings.echo(seed, isCheck);
+		echo.timer.schedule(this.table.hasAlivePeer() ? timeout : timeout.dividedBy(2), () -> {
+			if (!this.table.hasLeft() && this.table.isUnknown(seed)) {
+				this.pings.ping(seed);
+			}
+		});
+		echo.timestamp = this.pings.echo(seed, mayBeLoadBalancer(seed));
 	}
 
-	/**
-	 * A firewall may reject the other port of a check, so the node's own port gets a try.
-	 * The ordinary PING comes last, because only it is repeated by TCP.
-	 */
-	private void onUnanswered(Echo echo) {
-		if (this.table.hasLeft() || !this.table.isUnknown(echo.seed)) {
-			return;
-		}
-		if (echo.isCheck) {
-			sendEcho(echo.seed, false);
-			return;
-		}
-		if (this.table.isAliveOrSuspect(lastMemberAt(echo.seed))) {
-			this.aliases.onNoAnswer(echo.seed);
-		}
-		this.pings.ping(echo.seed);
+	/** Returns whether a member has answered at an address that is not a member's own. */
+	private boolean mayBeLoadBalancer(MemberUri seed) {
+		return !lastMemberAt(seed).equals(seed)
+				&& this.environment.membersAt(seed).stream().allMatch(this.table::isUnknown);
 	}
 
 	/**

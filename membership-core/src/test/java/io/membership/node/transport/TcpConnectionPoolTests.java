@@ -66,6 +66,18 @@ class TcpConnectionPoolTests implements StreamPort {
 	}
 
 	@Test
+	void renewedConnectionIsReplacedWithoutALossOrABackoff() {
+		for (int i = 0; i < 10; i++) {
+			open(1);
+			this.dialer.renew(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+			assertThat(this.connections).isEmpty();
+		}
+
+		assertThat(this.sent).hasSize(10);
+		assertThat(this.lost).isZero();
+	}
+
+	@Test
 	void idleConnectionIsClosed() {
 		open(1);
 		open(2);

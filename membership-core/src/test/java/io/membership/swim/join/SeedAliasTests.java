@@ -89,7 +89,10 @@ class SeedAliasTests {
 
 	@Test
 	void checkMergesTheClusterToWhichTheAliasHasMoved() {
-		VirtualNode node = formThroughAlias().get(1);
+		List<VirtualNode> nodes = formThroughAlias();
+		VirtualNode node = nodes.get(1);
+		// Like a load balancer, the alias keeps the route of the node's own port
+		this.cluster.route(node, this.alias.uri(), nodes.get(0));
 		this.alias.leadTo(start(3));
 		this.cluster.until("the clusters merge", CHECK_INTERVAL, () -> node.seesAlive(3));
 	}
@@ -99,11 +102,8 @@ class SeedAliasTests {
 		formThroughAlias();
 		this.alias.leadTo();
 		this.cluster.until("a check arrives", CHECK_INTERVAL, () -> !this.alias.received.isEmpty());
-		this.cluster.advance(ACK_TIMEOUT.multipliedBy(2).plus(MOMENT));
-		assertThat(this.alias.received).map(Message.Ping::isEcho).containsExactly(true, true, false);
-		this.alias.received.clear();
-		this.cluster.advance(PERIOD.multipliedBy(4));
-		assertThat(this.alias.received).as("the rounds for a missing seed").hasSizeGreaterThan(2);
+		this.cluster.advance(ACK_TIMEOUT.plus(MOMENT));
+		assertThat(this.alias.received).map(Message.Ping::isEcho).containsExactly(true, false);
 	}
 
 	@Test
