@@ -603,3 +603,22 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="MembershipJobLosesRuns", alertstate="firing", severity="warning", work="report", reason="no-owner"}
             value: 1
+  - name: A holder with another cluster name counts while the cluster is renamed
+    interval: 15s
+    input_series:
+      - { series: 'membership_node_info{job="shop", instance="a", mesh="old", member="a:3301"}', values: '1x20' }
+      - { series: 'membership_node_info{job="shop", instance="b", mesh="new", member="b:3301"}', values: '1x20' }
+      - { series: 'membership_exclusive_held{job="shop", instance="a", work="payouts"}', values: '1x20' }
+      - { series: 'membership_exclusive_held{job="shop", instance="b", work="payouts"}', values: '0x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="MembershipNobodyDoesWork"}', eval_time: 5m, exp_samples: [ ] }
+  - name: The nodes of an unrelated application do not stand in for an owner that is not scraped
+    interval: 15s
+    input_series:
+      - { series: 'membership_node_info{job="shop", instance="a", mesh="default", member="a:3301"}', values: '1x60' }
+      - { series: 'membership_node_alive{job="shop", instance="a", mesh="default", member="a:3301"}', values: '2x60' }
+      - { series: 'membership_node_info{job="blog", instance="c", mesh="default", member="c:3301"}', values: '1x60' }
+      - { series: 'membership_ownership_owned{job="shop", instance="a", work="report"}', values: '0x60' }
+      - { series: 'membership_ownership_calls_total{job="shop", instance="a", work="report", outcome="skipped"}', values: '0x4 1x55' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="MembershipJobLosesRuns"}', eval_time: 13m, exp_samples: [ ] }
