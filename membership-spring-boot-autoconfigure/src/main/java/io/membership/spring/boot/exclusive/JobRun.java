@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param outcome {@code running}, {@code completed}, {@code failed} or {@code
  * interrupted}
  * @param reason for a failed run, the class name of the exception. For an interrupted
- * run, {@code stopped-for-shutdown}, {@code stopped}, {@code shutdown}, {@code
+ * run, {@code stopped-for-shutdown}, {@code stopped}, {@code shutdown}, {@code declined},
+ * {@code
  * lease-lost}, {@code no-connection}, {@code time-limit} or {@code holder-gone}.
  * Otherwise {@code null}.
  * @param committed whether the run has committed a transaction after verifying that it

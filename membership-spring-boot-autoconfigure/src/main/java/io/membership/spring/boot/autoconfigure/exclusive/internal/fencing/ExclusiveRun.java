@@ -104,7 +104,8 @@ public final class ExclusiveRun implements Lease {
 		this.progress.incrementAndGet();
 		if (this.stopReason == null && !this.ended) {
 			if (this.listener.shouldStop(this)) {
-				this.stopReason = RunOutcome.STOPPED_FOR_SHUTDOWN;
+				this.stopReason = (this.listener.declinesWork() && !this.listener.isShuttingDown())
+						? RunOutcome.STOPPED_FOR_DECLINING : RunOutcome.STOPPED_FOR_SHUTDOWN;
 			}
 			else if (!this.heldLease.canContinueRun()) {
 				this.stopReason = RunOutcome.STOPPED;
@@ -211,6 +212,9 @@ public final class ExclusiveRun implements Lease {
 		if (requestedStop != null && this.start != null && this.start.canResume()) {
 			return requestedStop;
 		}
+		if (RunOutcome.STOPPED_FOR_DECLINING.equals(requestedStop)) {
+			return RunOutcome.DECLINED;
+		}
 		if (requestedStop != null || this.refused) {
 			return RunOutcome.STOPPED_FOR_SHUTDOWN.equals(requestedStop) ? RunOutcome.SHUTDOWN : RunOutcome.LEASE_LOST;
 		}
@@ -238,7 +242,11 @@ public final class ExclusiveRun implements Lease {
 
 		boolean isShuttingDown();
 
-		/** Returns whether the run should be asked to stop for a shutdown. */
+		boolean declinesWork();
+
+		/**
+		 * Returns whether the run should be asked to stop, so that it can be handed over.
+		 */
 		boolean shouldStop(ExclusiveRun run);
 
 		void onCommit(ExclusiveRun run);

@@ -25,6 +25,17 @@ public record RunOutcome(String outcome, @Nullable String reason) {
 	public static final RunOutcome STOPPED = new RunOutcome(INTERRUPTED, "stopped");
 
 	/**
+	 * The job was asked to stop because the instance declines work. The rules are those
+	 * of {@link #STOPPED_FOR_SHUTDOWN}, but earlier releases would not continue a run
+	 * with an unknown reason. It is therefore {@linkplain #stored() stored} as
+	 * {@link #STOPPED}, with one more retry.
+	 */
+	public static final RunOutcome STOPPED_FOR_DECLINING = new RunOutcome(INTERRUPTED, "stopped-for-declining");
+
+	/** Like {@link #SHUTDOWN}, but because the instance declines work. */
+	public static final RunOutcome DECLINED = new RunOutcome(INTERRUPTED, "declined");
+
+	/**
 	 * A shutdown interrupted the run, and the job did not stop cleanly. Repeating the run
 	 * may not be safe.
 	 */
@@ -60,7 +71,19 @@ public record RunOutcome(String outcome, @Nullable String reason) {
 
 	/** Whether the job ended because {@link Lease#isValid()} returned {@code false}. */
 	boolean isStop() {
-		return equals(STOPPED) || equals(STOPPED_FOR_SHUTDOWN);
+		return equals(STOPPED) || isHandover();
+	}
+
+	/**
+	 * Whether the job stopped so that another instance continues, which costs no retry.
+	 */
+	public boolean isHandover() {
+		return equals(STOPPED_FOR_SHUTDOWN) || equals(STOPPED_FOR_DECLINING);
+	}
+
+	/** Returns the outcome as the database and the history show it. */
+	public RunOutcome stored() {
+		return equals(STOPPED_FOR_DECLINING) ? STOPPED : this;
 	}
 
 }
