@@ -1,0 +1,90 @@
+package io.membership.spring.boot.autoconfigure.ownership;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+
+import io.membership.MemberUri;
+import io.membership.Membership;
+import io.membership.Ownership;
+import io.membership.net.Platform;
+import io.membership.spring.boot.ownership.OwnershipChangedEvent;
+import io.membership.testsupport.Race;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.support.GenericApplicationContext;
+
+/**
+ * A {@link RoleOwnershipTracker} that holds its role and has one listener. It uses no
+ * mocks, because Mockito does not start under Fray.
+ */
+final class RoleCandidate implements AutoCloseable {
+
+	static final String LISTENER_RETURNED = "listener returned";
+
+	static final String WITHDRAWN = "withdrawn";
+
+	/** The end of the listener's call for the revocation, and each withdrawal. */
+	final List<String> steps = new CopyOnWriteArrayList<>();
+
+	final RoleOwnershipTracker role;
+
+	volatile boolean declinesWork;
+
+	private final GenericApplicationContext context = new GenericApplicationContext();
+
+	private final Ownership ownership = proxy(Ownership.class, (self, method, arguments) -> answer(method.getName()));
+
+	RoleCandidate(Race.Action onRevocation) {
+		this.context.addApplicationListener((event) -> {
+			Object payload = (event instanceof PayloadApplicationEvent<?> wrapper) ? wrapper.getPayload() : event;
+			if (payload.equals(new OwnershipChangedEvent("audit", false))) {
+				Race.unchecked(onRevocation);
+				this.steps.add(LISTENER_RETURNED);
+			}
+		});
+		this.context.refresh();
+		this.role = new RoleOwnershipTracker("audit", new MembershipOwnershipProperties(), () -> this.declinesWork,
+				Platform.REAL);
+		this.role.registerCandidate(proxy(Membership.class,
+				(self, method, arguments) -> method.getName().equals("ownership") ? this.ownership : null));
+		this.role.publishEventsIn(this.context);
+		this.role.start();
+		CountDownLatch isGranted = new CountDownLatch(1);
+		this.role.submit(isGranted::countDown);
+		Race.unchecked(isGranted::await);
+	}
+
+	/** Makes the role's thread look at the role, as any change in the cluster does. */
+	void changeOwners() {
+		this.role.onOwnersChanged(this.ownership);
+	}
+
+	private @Nullable Object answer(String method) {
+		if (method.equals("withdraw")) {
+			this.steps.add(WITHDRAWN);
+		}
+		return switch (method) {
+			case "isMine" -> !this.steps.contains(WITHDRAWN);
+			case "isSettled" -> true;
+			case "owners" -> List.of(MemberUri.of("other", 1));
+			case "owner" -> Optional.of(MemberUri.of("other", 1));
+			default -> null;
+		};
+	}
+
+	private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+		return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, handler));
+	}
+
+	@Override
+	public void close() {
+		this.role.close();
+		this.context.close();
+	}
+
+}
