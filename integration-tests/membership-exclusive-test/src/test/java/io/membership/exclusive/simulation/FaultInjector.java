@@ -117,6 +117,10 @@ final class FaultInjector {
 					() -> this.nodes.applicationOf(victim).blockScheduler(fault.duration()));
 			case RESET -> this.database.disconnect((instance) -> incident.affects(instance.node));
 			case LOST_COMMITS -> this.environment.at(incident.until, this.database.stopReplica());
+			case DECLINE -> {
+				this.nodes.refresh();
+				this.environment.at(incident.until, this.nodes::refresh);
+			}
 			case RENAME -> deploy(incident, fault, (old) -> new Version(old.isRelease(), true, old.isRescheduled()));
 			case RESCHEDULE -> deploy(incident, fault, (old) -> new Version(old.isRelease(), old.isRenamed(), true));
 			case UPGRADE, ROLLBACK -> deploy(incident, fault,

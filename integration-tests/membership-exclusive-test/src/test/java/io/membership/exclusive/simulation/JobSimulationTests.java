@@ -16,6 +16,7 @@ import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.ScenarioGenerator;
 import io.membership.exclusive.simulation.scenario.ScenarioPlan;
+import io.membership.exclusive.simulation.scenario.SwitchGenerator;
 import io.membership.testsupport.PostgreSqlServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,31 @@ class JobSimulationTests {
 	@ValueSource(ints = { 3, 4 })
 	void promisesHold(int offset) {
 		runAndVerify(this.onH2, ScenarioGenerator.generate(FIRST_SEED + offset));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 2, 3, 4 })
+	void promisesHoldWhileInstancesDeclineWork(int offset) {
+		assertThat(runAndVerify(this.onH2, withSwitches(FIRST_SEED + offset)).journal().instances)
+			.anyMatch((instance) -> !instance.declining.isEmpty());
+	}
+
+	@Test
+	void runStopsForTwoSwitchesAndFinishesWhereNoInstanceIsLeft() {
+		Result result = runAndVerify(this.onH2,
+				parse("timing=1 instances=3 jobs=cron,stoppable,loop settings= faults="
+						+ "decline:run-begins@stoppable:40000:2000,".repeat(3)
+						+ "decline:run-begins@loop:60000:10000,decline:all:80000:25000"));
+		assertThat(result.journal().rowsOf("stoppable")).filteredOn((row) -> row.trigger() == 45_000)
+			.map((row) -> row.isCompleted() ? row.outcome() : row.reason())
+			.containsExactly("stopped", "stopped", "completed");
+	}
+
+	@Test
+	@Tag("slow")
+	void promisesHoldWithSwitchesDuringEveryKindOfFault() {
+		LongStream.range(FIRST_SEED, FIRST_SEED + (IS_EXHAUSTIVE ? ScenarioPlan.ROUND : ScenarioPlan.SHORT_SEEDS))
+			.forEach((seed) -> runAndVerify(this.onH2, withSwitches(seed)));
 	}
 
 	@Test
@@ -149,6 +175,10 @@ class JobSimulationTests {
 		List<String> output = new ArrayList<>();
 		assertThat(new JobSimulatorMain(arguments, output::add).run()).isTrue();
 		return output;
+	}
+
+	private static Scenario withSwitches(long seed) {
+		return SwitchGenerator.addTo(ScenarioGenerator.generate(seed));
 	}
 
 	private static Scenario parse(String text) {

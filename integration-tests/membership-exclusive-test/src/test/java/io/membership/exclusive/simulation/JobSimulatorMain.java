@@ -12,13 +12,15 @@ import io.membership.exclusive.simulation.coverage.Coverage;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.ScenarioGenerator;
 import io.membership.exclusive.simulation.scenario.ScenarioPlan;
+import io.membership.exclusive.simulation.scenario.SwitchGenerator;
 import io.membership.testsupport.PostgreSqlServer;
 import org.jspecify.annotations.Nullable;
 
 /** The command {@code .ci/simulate-jobs}, whose header describes the options. */
 public final class JobSimulatorMain {
 
-	private static final Set<String> OPTIONS = Set.of("seeds", "database", "build", "compare", "trace", "shrink");
+	private static final Set<String> OPTIONS = Set.of("seeds", "database", "build", "compare", "trace", "shrink",
+			"switches");
 
 	private final Map<String, String> options;
 
@@ -107,6 +109,9 @@ public final class JobSimulatorMain {
 			.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]))
 			.mapToObj((seed) -> ScenarioGenerator.generate(seed).with(this.options))
 			.toList();
+		if (choose("switches", "false", "true").equals("true")) {
+			scenarios = scenarios.stream().map(SwitchGenerator::addTo).toList();
+		}
 		if (scenarios.isEmpty()) {
 			throw new IllegalArgumentException("The range seeds=" + this.options.get("seeds") + " is empty");
 		}

@@ -71,11 +71,40 @@ final class Nodes {
 		this.journal.instances.add(instance);
 		this.latest.put(node, instance);
 		this.trace.print(instance, () -> "starts with " + instance.version);
+		if (isOutOfStep(instance)) {
+			instance.switchAt(instance.startedAt);
+		}
 		process.spawn("main", () -> {
 			this.applications.put(instance, library.start(new Host(instance, this.journal, this.trace,
 					this.database.pool(instance), this.cluster, this.onPoint)));
 			instance.readyAt = this.journal.now();
+			applySwitch(instance);
 		});
+	}
+
+	/** Lets each started instance follow its node's {@link FaultKind#DECLINE}. */
+	void refresh() {
+		for (Instance instance : this.journal.instances) {
+			if (instance.readyAt != Journal.NEVER && !instance.process.isDead()) {
+				instance.process.spawn("refresh", () -> applySwitch(instance));
+			}
+		}
+	}
+
+	private void applySwitch(Instance instance) {
+		if (isOutOfStep(instance)) {
+			instance.switchAt(this.journal.now());
+			boolean declines = instance.declinesAt(this.journal.now());
+			this.trace.print(instance, () -> "is refreshed with decline-work=" + declines);
+			applicationOf(instance).setDeclineWork(declines);
+		}
+	}
+
+	/** An instance of the release is not switched, because it may lack the property. */
+	private boolean isOutOfStep(Instance instance) {
+		long now = this.journal.now();
+		boolean isSet = this.journal.incidents.active(instance.node, now, FaultKind.DECLINE) != null;
+		return !instance.version.isRelease() && isSet != instance.declinesAt(now);
 	}
 
 	private long hostMillis(int node) {

@@ -13,6 +13,7 @@ import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.Setting;
 import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -22,10 +23,16 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 
 /** One Spring context with the jobs of a scenario. Its constructor starts it. */
 public final class JobApplication implements Application {
+
+	private static final String DECLINE_WORK = "membership.decline-work";
+
+	private static final String WORK_SWITCH = "membership.workSwitch";
 
 	private static final int SHORT_HISTORY_SIZE = 4;
 
@@ -33,9 +40,15 @@ public final class JobApplication implements Application {
 
 	private final SchedulerThreads schedulerThreads;
 
+	private final Map<String, Object> properties;
+
+	/** It is {@code null} in a build without the property. */
+	private final @Nullable Object workSwitch;
+
 	public JobApplication(Host host) {
+		this.properties = propertiesOf(host);
 		Scenario scenario = host.journal().scenario;
-		this.context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", propertiesOf(host)));
+		this.context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", this.properties));
 		DataSourceTransactionManager manager = new DataSourceTransactionManager(host.pool());
 		this.context.registerBean("dataSource", DataSource.class, host::pool);
 		this.context.registerBean("transactionManager", DataSourceTransactionManager.class, () -> manager);
@@ -54,6 +67,7 @@ public final class JobApplication implements Application {
 		}
 		this.context.register(MembershipExclusiveAutoConfiguration.class);
 		this.context.refresh();
+		this.workSwitch = this.context.containsBean(WORK_SWITCH) ? this.context.getBean(WORK_SWITCH) : null;
 		Requests requests = new Requests(host, this.context, work);
 		this.context.addApplicationListener(requests);
 		scenario.jobs().forEach(requests::start);
@@ -66,6 +80,9 @@ public final class JobApplication implements Application {
 		}
 		if (host.instance().version.isRescheduled()) {
 			properties.put(JobKind.DEPLOYED.lock(), JobKind.CHANGED_SCHEDULE.attribute());
+		}
+		if (host.instance().declinesAt(host.instance().startedAt)) {
+			properties.put(DECLINE_WORK, true);
 		}
 		properties.put("membership.exclusive.initialize-schema", "never");
 		properties.put("membership.exclusive.history-size",
@@ -87,6 +104,14 @@ public final class JobApplication implements Application {
 	@Override
 	public void blockScheduler(long millis) {
 		this.schedulerThreads.block(millis);
+	}
+
+	/** Calls the bean directly, because a closing context publishes no further event. */
+	@Override
+	public void setDeclineWork(boolean declinesWork) {
+		Assert.state(this.workSwitch != null, "This build cannot decline work");
+		this.properties.put(DECLINE_WORK, declinesWork);
+		ReflectionTestUtils.invokeMethod(this.workSwitch, "refresh");
 	}
 
 	@Override

@@ -43,7 +43,7 @@ record CallCheck(Journal journal, Verdict verdict, JobKind job, String lock) {
 			.anyMatch((run) -> contains(call, run) && run.result == Run.Result.DONE && run.end <= call.end());
 		this.verdict.require(Promise.CALL_RUNS_UNLESS_BUSY, call.result() != Call.Result.SUCCESS || hasRun,
 				"No run explains", call);
-		if (call.result() == Call.Result.NONE || !this.journal.isCalm(call.begin(), call.end())) {
+		if (call.result() == Call.Result.NONE || !this.journal.hasOnlySwitches(call.begin(), call.end())) {
 			return;
 		}
 		this.verdict.require(Promise.CALL_RUNS_UNLESS_BUSY, call.result() != Call.Result.EXCEPTION, "No fault explains",

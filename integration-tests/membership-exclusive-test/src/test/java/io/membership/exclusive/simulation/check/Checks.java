@@ -22,6 +22,7 @@ public final class Checks {
 			for (String lock : job.locks()) {
 				new ExclusionCheck(journal, verdict, job, lock).verify();
 				new CallCheck(journal, verdict, job, lock).verify();
+				new DeclineCheck(journal, verdict, job, lock).verify();
 				new RecoveryCheck(journal, verdict, job, lock).verify();
 			}
 			if (!journal.scenario.has(Setting.NO_HISTORY) && job != JobKind.COMPUTED) {

@@ -78,7 +78,7 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 	private void verifyReleaseAtTheLimit(Run run, Tenure tenure) {
 		long deadline = run.begin + JobKind.TIME_LIMIT_MILLIS + RELEASE_MILLIS;
 		boolean isDisturbed = this.journal.incidents.any(run.begin - Journal.RECOVERY_MILLIS, deadline,
-				(incident) -> incident.kind != FaultKind.HANG);
+				(incident) -> incident.kind != FaultKind.HANG && incident.kind != FaultKind.DECLINE);
 		if (run.hasExpiredAt(run.until() - 10) && !isDisturbed && deadline < this.journal.now()) {
 			this.verdict.require(Promise.TIME_LIMIT, tenure.until <= deadline, tenure, "has outlasted the limit of",
 					run);
@@ -102,9 +102,11 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 		}
 		else {
 			this.verdict.require(Promise.INVALID_LEASE_STOPS_THE_JOB,
-					(isStopping && (hasHistory || time > instance.stoppingAt + 30_000)) || this.journal.incidents.any(
-							run.begin - Journal.RECOVERY_MILLIS, time,
-							(incident) -> incident.affects(instance.node) && incident.kind != FaultKind.SHUTDOWN),
+					(isStopping && (hasHistory || time > instance.stoppingAt + 30_000))
+							|| (hasHistory && instance.declinesWithin(time - 1, time))
+							|| this.journal.incidents.any(run.begin - Journal.RECOVERY_MILLIS, time,
+									(incident) -> incident.affects(instance.node) && incident.kind != FaultKind.SHUTDOWN
+											&& incident.kind != FaultKind.DECLINE),
 					"No fault explains", answer, "in", run);
 		}
 	}

@@ -3,6 +3,7 @@ package io.membership.exclusive.simulation.check;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.journal.Run;
@@ -98,6 +99,8 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 			case "stopped-for-shutdown" -> isStopping && run.wasAskedToStop();
 			case "stopped" -> run.wasAskedToStop();
 			case "shutdown" -> run.instance.stoppingAt <= run.until() + STORE_MILLIS && hasThrown;
+			case "declined" -> run.instance.declinesWithin(run.begin, run.until() + STORE_MILLIS)
+					&& (this.job == JobKind.LOOP || run.wasAskedToStop());
 			case "lease-lost" -> hasThrown && mayHaveLostLease(run);
 			case "no-connection" -> hasThrown && mayHaveLostConnection(run);
 			case "time-limit" -> run.hasExpiredAt(run.until() + 10);
@@ -153,11 +156,13 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 	/** Checks the last column of the table of failures. */
 	private void verifySuccessor(List<RunRow> upToRow, @Nullable RunRow next) {
 		RunRow row = upToRow.get(upToRow.size() - 1);
-		long usedRetries = upToRow.subList(0, upToRow.size() - 1)
+		List<RunRow> earlier = upToRow.subList(0, upToRow.size() - 1)
 			.stream()
-			.filter((each) -> each.trigger() == row.trigger() && !each.hasReason("stopped-for-shutdown"))
-			.count();
-		boolean hasRetry = usedRetries < 1 || row.hasReason("stopped-for-shutdown");
+			.filter((each) -> each.trigger() == row.trigger())
+			.toList();
+		long usedRetries = earlier.stream().filter((each) -> !mayBeHandover(each)).count();
+		boolean hasRetry = usedRetries < 1 || mayBeHandover(row);
+		boolean surelyHasRetry = earlier.stream().allMatch(this::isHandover) || isHandover(row);
 		boolean isSafe = !row.isCommitted() || this.job.has(Trait.RESUMABLE)
 				|| row.hasReason("stopped", "stopped-for-shutdown");
 		boolean isRepeatable = row.isInterrupted() && !row.hasReason("time-limit") && isSafe && hasRetry
@@ -176,12 +181,36 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 					&& next.trigger() == row.trigger() && next.attempt() == row.attempt() + 1, next, "repeats", row);
 		}
 		else if (isRepeatable) {
-			this.verdict.require(Promise.TABLE_OF_FAILURES,
-					wasOrphan && row.hasReason("stopped", "stopped-for-shutdown"), next, "does not repeat", row);
+			this.verdict.require(
+					upToRow.stream()
+						.anyMatch((each) -> each.trigger() == row.trigger() && hasStoppedWhileDeclining(each))
+								? Promise.SWITCH_IS_NOT_A_FAILURE : Promise.TABLE_OF_FAILURES,
+					!surelyHasRetry || (wasOrphan && row.hasReason("stopped", "stopped-for-shutdown")), next,
+					"does not repeat", row);
 		}
 		else if (row.isInterrupted()) {
 			verifyWarning(row);
 		}
+	}
+
+	/** Returns whether a run has stopped for another instance, which uses no retry. */
+	private boolean isHandover(RunRow row) {
+		return row.hasReason("stopped-for-shutdown")
+				|| (hasStoppedWhileDeclining(row) && runsOf(row).noneMatch(this::mayHaveLostLease));
+	}
+
+	/** The history has the same reason for a switch and for a lost lease. */
+	private boolean mayBeHandover(RunRow row) {
+		return row.hasReason("stopped-for-shutdown") || hasStoppedWhileDeclining(row);
+	}
+
+	private boolean hasStoppedWhileDeclining(RunRow row) {
+		return row.hasReason("stopped")
+				&& runsOf(row).anyMatch((run) -> run.instance.declinesWithin(run.end - 1, run.end));
+	}
+
+	private Stream<Run> runsOf(RunRow row) {
+		return this.journal.runsOf(row.lock()).stream().filter((run) -> isRecordedAs(run, row));
 	}
 
 	private void verifyWarning(RunRow row) {

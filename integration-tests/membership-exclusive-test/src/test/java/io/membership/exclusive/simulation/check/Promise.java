@@ -59,6 +59,18 @@ public enum Promise {
 	CALL_RUNS_UNLESS_BUSY(Source.JOBS, "direct-calls-and-startup-listeners",
 			"With keepLock = false, a call runs on its own instance unless a run is in progress."),
 
+	DECLINING_INSTANCE_BEGINS_NO_RUN(Source.RECIPES, "keep-an-instance-out-of-all-work",
+			"An instance that declines work begins no run, except for a direct call that releases its lock."),
+
+	DECLINING_INSTANCE_KEEPS_NO_LOCK(Source.RECIPES, "keep-an-instance-out-of-all-work",
+			"An instance that declines work keeps no lock once its run has ended."),
+
+	SWITCH_LOSES_NO_TRIGGER_TIME(Source.RECIPES, "keep-an-instance-out-of-all-work",
+			"The instances that accept work run each trigger time of a job with catch-ups."),
+
+	SWITCH_IS_NOT_A_FAILURE(Source.REFERENCE, "outcomes-of-runs",
+			"A run that stops because its instance declines work uses no retry, and is not recorded as a shutdown."),
+
 	TAKEOVER_TIMES(Source.REFERENCE, "job-takeover-times", "A holder is replaced within the time for its failure."),
 
 	TIME_TO_RECONNECT(Source.REFERENCE, "job-takeover-times",
@@ -116,7 +128,7 @@ public enum Promise {
 	private enum Source {
 
 		GUARANTEES("docs/guarantees.md"), JOBS("docs/exclusive.md"), REFERENCE("docs/reference/jobs.md"),
-		SIMULATOR("docs/maintainers/job-simulator.md"),
+		RECIPES("docs/job-recipes.md"), SIMULATOR("docs/maintainers/job-simulator.md"),
 		ANNOTATION(
 				"membership-spring-boot-autoconfigure/src/main/java/io/membership/spring/boot/exclusive/Exclusive.java"),
 		API("membership-spring-boot-autoconfigure/src/main/java/io/membership/spring/boot/exclusive/ExclusiveWork.java");

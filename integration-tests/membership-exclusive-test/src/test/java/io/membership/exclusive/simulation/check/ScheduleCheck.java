@@ -106,8 +106,9 @@ record ScheduleCheck(Journal journal, Verdict verdict, JobKind job) {
 				&& missed <= last.trigger() + last.ended() - last.started() + SKEW_MILLIS;
 		if (tenure != null && !isDuringLastRun && !isDelayed(Math.min(missed, last.started()), row.trigger())) {
 			long idleSince = Math.max(Math.max(tenure.from, last.ended()), tenure.holder().readyAt);
-			this.verdict.require(Promise.LATEST_TIME_IS_CAUGHT_UP, idleSince > row.trigger() - CATCH_UP_MILLIS, row,
-					"follows", last, "in", tenure);
+			boolean hasDeclined = tenure.holder().declinesWithin(row.trigger() - CATCH_UP_MILLIS, row.trigger());
+			this.verdict.require(Promise.LATEST_TIME_IS_CAUGHT_UP,
+					hasDeclined || idleSince > row.trigger() - CATCH_UP_MILLIS, row, "follows", last, "in", tenure);
 		}
 	}
 
@@ -133,7 +134,7 @@ record ScheduleCheck(Journal journal, Verdict verdict, JobKind job) {
 
 	private static boolean delays(Incident incident) {
 		return switch (incident.kind) {
-			case KILL, LOST_HOST, SHUTDOWN, RENAME, UPGRADE, ROLLBACK -> false;
+			case KILL, LOST_HOST, SHUTDOWN, RENAME, UPGRADE, ROLLBACK, DECLINE -> false;
 			default -> true;
 		};
 	}

@@ -125,6 +125,7 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 			.orElse(incident.from);
 		return switch (incident.kind) {
 			case SHUTDOWN -> endOfRun;
+			case DECLINE -> holder.version.isRelease() ? Journal.NEVER : endOfRun;
 			case KILL -> hasCluster ? dueTimeOfKill(incident, renewedAt) : renewedAt + Journal.LEASE_MILLIS;
 			case LOST_HOST, PAUSE -> renewedAt + Journal.LEASE_MILLIS;
 			case RESET, BLACK_HOLE -> (hasCluster && runs.isEmpty() && !isSlow)

@@ -51,7 +51,7 @@ public final class Coverage {
 					&& session.end.by() != session.owner && session.end.reason().equals(reason.toString()));
 		}
 		List<Incident> hits = journal.incidents.stream().filter((incident) -> hasHit(incident, journal)).toList();
-		for (FaultKind kind : FaultKind.values()) {
+		for (FaultKind kind : FaultKind.planned()) {
 			count(this.basic, "fault " + Names.of(kind), hits, (hit) -> hit.kind == kind);
 			for (Point point : kind.points()) {
 				count(this.combinations, Names.of(kind) + ":" + Names.of(point), hits,
@@ -93,7 +93,7 @@ public final class Coverage {
 			case LOST_COMMITS -> runs.stream()
 				.flatMap((run) -> run.commits.stream())
 				.anyMatch((commit) -> incident.overlaps(commit.time(), commit.time()));
-			case DATABASE_CLOCK, HOST_CLOCK ->
+			case DATABASE_CLOCK, HOST_CLOCK, DECLINE ->
 				runs.stream().anyMatch((run) -> incident.overlaps(run.begin, run.until()));
 			case RENAME, RESCHEDULE, UPGRADE,
 					ROLLBACK ->

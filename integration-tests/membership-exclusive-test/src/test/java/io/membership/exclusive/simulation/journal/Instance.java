@@ -1,5 +1,8 @@
 package io.membership.exclusive.simulation.journal;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.membership.exclusive.simulation.runtime.SimulatedProcess;
 
 /**
@@ -25,6 +28,9 @@ public final class Instance {
 
 	public long endedAt = Journal.NEVER;
 
+	/** The periods in which its process has had {@code membership.decline-work=true}. */
+	public final List<Period> declining = new ArrayList<>();
+
 	public Instance(String name, int node, Version version, SimulatedProcess process, long startedAt) {
 		this.name = name;
 		this.node = node;
@@ -38,9 +44,32 @@ public final class Instance {
 		return this.readyAt <= time && time < Math.min(this.stoppingAt, this.endedAt);
 	}
 
+	public boolean declinesAt(long time) {
+		return declinesWithin(time, time);
+	}
+
+	/** Returns whether it has declined work at any time of a period. */
+	public boolean declinesWithin(long from, long until) {
+		return this.declining.stream().anyMatch((period) -> period.from() <= until && period.until() > from);
+	}
+
+	/** Records a change of the property. */
+	public void switchAt(long time) {
+		if (declinesAt(time)) {
+			this.declining.add(new Period(this.declining.remove(this.declining.size() - 1).from(), time));
+		}
+		else {
+			this.declining.add(new Period(time, Journal.NEVER));
+		}
+	}
+
 	@Override
 	public String toString() {
 		return this.name;
+	}
+
+	/** A period, which does not include its end. */
+	public record Period(long from, long until) {
 	}
 
 	/** What a deployment can change. */

@@ -98,6 +98,13 @@ public final class Journal {
 		return !this.incidents.any(from - RECOVERY_MILLIS, until, (incident) -> true);
 	}
 
+	/**
+	 * Like {@link #isCalm}, but a switch of {@code membership.decline-work} is allowed.
+	 */
+	public boolean hasOnlySwitches(long from, long until) {
+		return !this.incidents.any(from - RECOVERY_MILLIS, until, (incident) -> incident.kind != FaultKind.DECLINE);
+	}
+
 	/** Returns whether lost commits may have had an effect in a period. */
 	public boolean mayHaveLostCommits(long from, long until) {
 		return this.incidents.any(from - RECOVERY_MILLIS, until, FaultKind.LOST_COMMITS);

@@ -66,12 +66,23 @@ public enum FaultKind {
 	UPGRADE(Target.DEPLOYMENT),
 
 	/** A rolling deployment replaces the build under test with the latest release. */
-	ROLLBACK(Target.DEPLOYMENT);
+	ROLLBACK(Target.DEPLOYMENT),
+
+	/**
+	 * A refresh sets {@code membership.decline-work}, and another one resets it. An
+	 * instance that starts in between also declines work.
+	 */
+	DECLINE(Target.CONFIGURATION);
 
 	private final Target target;
 
 	FaultKind(Target target) {
 		this.target = target;
+	}
+
+	/** Returns the kinds of {@link ScenarioPlan}, which the latest release also knows. */
+	public static List<FaultKind> planned() {
+		return Stream.of(values()).filter((kind) -> kind != DECLINE).toList();
 	}
 
 	public Target target() {
@@ -81,7 +92,7 @@ public enum FaultKind {
 	/** Returns the points at which the generator lets such a fault begin. */
 	public List<Point> points() {
 		return switch (this) {
-			case KILL, LOST_HOST, SHUTDOWN, PAUSE, RESET, BLACK_HOLE -> List.of(Point.values());
+			case KILL, LOST_HOST, SHUTDOWN, PAUSE, RESET, BLACK_HOLE, DECLINE -> List.of(Point.values());
 			case BROKEN_CONNECTION -> Stream.of(Point.values()).filter(Point::isAtStatement).toList();
 			case HANG -> List.of(Point.RUN_BEGINS);
 			case BLOCKED_SCHEDULER, EMPTY_POOL -> List.of(Point.ANYWHERE, Point.RUN_BEGINS);
@@ -101,6 +112,9 @@ public enum FaultKind {
 
 		/** The way from one node, or from all, to the database. */
 		CONNECTIONS,
+
+		/** The properties of one node, or of all. */
+		CONFIGURATION,
 
 		SERVER, HOST, DEPLOYMENT
 

@@ -146,7 +146,8 @@ public final class ScenarioGenerator {
 
 	/** Uses only some kinds of fault, so that these meet each other often. */
 	void addMix(int min, int bound) {
-		List<FaultKind> possible = Stream.of(FaultKind.values())
+		List<FaultKind> possible = FaultKind.planned()
+			.stream()
 			.filter((kind) -> kind.target() != Target.DEPLOYMENT && kind != FaultKind.LOST_COMMITS)
 			.toList();
 		List<FaultKind> kinds = Stream.generate(() -> pickFrom(possible)).limit(this.random.nextInt(1, 5)).toList();

@@ -16,14 +16,14 @@ class ScenarioPlanTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void shortRunHasEveryKindOfFault(int round) {
-		assertThat(faults(round, ScenarioPlan.SHORT_SEEDS).stream().map(Fault::kind)).contains(FaultKind.values());
+		assertThat(faults(round, ScenarioPlan.SHORT_SEEDS).stream().map(Fault::kind)).containsAll(FaultKind.planned());
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1, 2 })
 	void eachKindOfFaultBeginsAtEachOfItsPoints(int round) {
 		List<Fault> faults = faults(round, ScenarioPlan.PLANNED_SEEDS);
-		for (FaultKind kind : FaultKind.values()) {
+		for (FaultKind kind : FaultKind.planned()) {
 			assertThat(faults.stream().filter((fault) -> fault.kind() == kind).map(Fault::point))
 				.as("the points of %s", kind)
 				.containsAll(kind.points());
