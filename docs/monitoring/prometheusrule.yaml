@@ -294,7 +294,7 @@ spec:
           annotations:
             runbook_url: docs/runbooks.md#membershipnobodydoeswork
             summary: 'No instance holds the lock {{ $labels.work }}'
-            description: 'The database is unavailable, or a former holder is paused in a commit. Check /actuator/membershipexclusive and /actuator/health.'
+            description: 'The database is unavailable, a former holder is paused in a commit, or all instances have membership.decline-work=true. Check /actuator/membershipexclusive and /actuator/health.'
         # A job is also overdue while its previous run is in progress. Raise "for" if runs regularly overlap their next trigger time by more.
         - alert: MembershipJobOverdue
           expr: max by (namespace, work) (membership_exclusive_overdue_seconds and last_over_time(membership_exclusive_overdue_seconds[3m])) > 0
