@@ -6,8 +6,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
-
 /**
  * The threads that use one key while a cache loads it for {@code sync = true}. They take
  * turns: <b>the readers that wait for the load get its value first, the key is then

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.ReaderGroup.Role;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.spring.boot.autoconfigure.FailingCommitTransactionManager;
-import io.membership.spring.boot.autoconfigure.cache.internal.local.CacheLoadTracker.Load;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.ReaderGroup.Role;
 import io.membership.spring.boot.autoconfigure.cache.internal.local.RemovalExecutor.EvictionTarget;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
