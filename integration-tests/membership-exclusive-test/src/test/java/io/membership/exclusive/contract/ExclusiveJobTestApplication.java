@@ -11,6 +11,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAuto
 import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.JdbcExclusiveWork;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.LockAcquisitionSwitch;
+import io.membership.spring.boot.autoconfigure.internal.node.WorkSwitch;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.Lease;
@@ -24,6 +25,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -94,6 +96,12 @@ final class ExclusiveJobTestApplication implements AutoCloseable {
 
 	void beginShutdown() {
 		this.context.publishEvent(new ContextClosedEvent(this.context));
+	}
+
+	/** Applies the property as a refresh does. This module has no Spring Cloud. */
+	void declineWork() {
+		with("membership.decline-work=true");
+		ReflectionTestUtils.invokeMethod(this.context.getBean(WorkSwitch.class), "refresh");
 	}
 
 	void awaitHeartbeat() {

@@ -73,4 +73,19 @@ final class ScheduledJobs {
 
 	}
 
+	static class CronWithoutRetries extends Cron {
+
+		CronWithoutRetries(Consumer<BooleanSupplier> body) {
+			super(body);
+		}
+
+		@Override
+		@Scheduled(cron = "@yearly", zone = "UTC")
+		@Exclusive(value = LOCK, retries = 0)
+		void run() {
+			super.run();
+		}
+
+	}
+
 }

@@ -2,6 +2,7 @@ package io.membership.exclusive.contract;
 
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Objects;
 
 import javax.sql.DataSource;
@@ -30,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @ExtendWith(OutputCaptureExtension.class)
 class UnsafeDatabaseSetupTests extends DatabaseContract {
+
+	private static final String HSQLDB = "HSQL Database Engine";
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipExclusiveAutoConfiguration.class));
@@ -73,6 +76,15 @@ class UnsafeDatabaseSetupTests extends DatabaseContract {
 	}
 
 	@Test
+	void unsupportedDatabaseWithoutANetworkTimeoutFailsStartup() {
+		DataSource server = simulate(HSQLDB, "", newDatabase().unpooled());
+		this.runner.withBean(DataSource.class, () -> server)
+			.withBean(Payouts.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasStackTraceContaining("Exclusive jobs do not support the database " + HSQLDB));
+	}
+
+	@Test
 	void databaseOfAnotherVendorReceivesNoStatement(CapturedOutput output) {
 		InterceptingConnectionPool pool = closeAfterTest(new InterceptingConnectionPool(newDatabase().url()));
 		TestTransactions transactions = this.instance.jdbc("legacy", simulate("Oracle", "", pool));
@@ -105,6 +117,9 @@ class UnsafeDatabaseSetupTests extends DatabaseContract {
 			if (method.equals("executeQuery") && String.valueOf(call.getArguments()[0]).startsWith("SHOW VARIABLES")) {
 				call.getArguments()[0] = "SELECT * FROM (VALUES " + variables + ") AS v(Variable_name, setting)"
 						+ String.valueOf(call.getArguments()[0]).substring("SHOW VARIABLES".length());
+			}
+			if (method.equals("setNetworkTimeout") && product.equals(HSQLDB)) {
+				throw new SQLFeatureNotSupportedException();
 			}
 			return switch (method) {
 				case "getDatabaseProductName", "getDatabaseProductVersion" -> product;
