@@ -43,9 +43,9 @@ public class MembershipExclusiveProperties {
 
 	/**
 	 * Name of the DataSource bean that holds the lock tables. Defaults to the only or
-	 * primary DataSource. A separate one must use the database of the jobs' transactions,
-	 * and be declared with "@Bean(defaultCandidate = false)", or Spring Boot no longer
-	 * creates the application's own.
+	 * primary DataSource. Declare a separate one with "@Bean(defaultCandidate = false)",
+	 * or Spring Boot no longer creates the application's own. It may use another database
+	 * than the jobs' transactions, but those are then not fenced.
 	 */
 	private @Nullable String dataSource;
 
