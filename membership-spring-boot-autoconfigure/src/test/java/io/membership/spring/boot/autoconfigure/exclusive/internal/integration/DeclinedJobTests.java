@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -176,6 +177,18 @@ class DeclinedJobTests extends AbstractJobInstanceTests {
 			.asString()
 			.contains("INFO", "reason=stopped ", "'membership.decline-work'")
 			.doesNotContain("shutdown");
+	}
+
+	@Test
+	void lastInstanceThatAcceptsWorkStillStopsItsRunAtAShutdown() {
+		Instance worker = new Instance(WithoutRetries.class).acquireLock();
+		settle(new Instance(WithoutRetries.class, DECLINING));
+		settle(worker).step = () -> {
+			worker.context.publishEvent(new ContextClosedEvent(worker.context));
+			assertThat(Lease.current().isValid()).isFalse();
+		};
+		worker.triggerScheduledTasks();
+		assertThat(worker.awaitRuns(2)).extracting(JobRun::reason).contains("stopped-for-shutdown");
 	}
 
 	@Test
