@@ -88,6 +88,7 @@ public final class SlowCallMonitor {
 		if (running != null && running.startNanos() == slow.startNanos()) {
 			this.logger.warn(
 					"A listener is slow: listener={} elapsed={}s waiting={} event={}. It delays other listeners. "
+							+ "If the order of its calls does not matter, move its slow work to an executor. "
 							+ Advice.SLOW_LISTENER,
 					slow.listener().toString(), elapsed.toSeconds(), this.waiting.getAsInt(), slow.subject().get(),
 					stackTrace);

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.membership.support.manual.Manual;
+
 /**
  * Finds the processes and file descriptors that use a port, by reading {@code /proc} on
  * Linux. This helps to diagnose one obscure bind failure. A JVM can run a command after a
@@ -24,7 +26,7 @@ final class PortOwnerProcessFinder {
 
 	private static final String INHERITED_SOCKET_ADVICE = ". The process inherited the socket from a JVM, probably as its "
 			+ "-XX:OnOutOfMemoryError or -XX:OnError command. Stop the process. "
-			+ "See docs/troubleshooting.md#a-crashed-member-is-not-detected-and-its-port-stays-in-use.";
+			+ Manual.see("troubleshooting.md#a-crashed-member-is-not-detected-and-its-port-stays-in-use");
 
 	private PortOwnerProcessFinder() {
 	}

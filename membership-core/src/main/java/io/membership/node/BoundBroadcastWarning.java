@@ -3,6 +3,7 @@ package io.membership.node;
 import java.net.InetAddress;
 
 import io.membership.MemberUri;
+import io.membership.support.manual.Manual;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ final class BoundBroadcastWarning {
 				&& !operatingSystem.startsWith("Windows") && !seeds.hasOtherSeeds(self)) {
 			logger.warn("This node receives no broadcast from other nodes, because membership.address binds it to {}. "
 					+ "Nodes that all have a bind address do not find each other. Set membership.seeds. "
-					+ "See docs/seeds.md#without-seeds.", bound.getHostAddress());
+					+ Manual.see("seeds.md#without-seeds"), bound.getHostAddress());
 		}
 	}
 

@@ -46,7 +46,7 @@ class UdpSocketTests {
 		withOrphanedCommand((port, command) -> assertThatIOException()
 			.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
 			.withMessageContainingAll("by process " + command.pid(), "-XX:OnOutOfMemoryError",
-					"Stop the process. See docs/troubleshooting.md#a-crashed-member-is-not-detected-and-its-port-stays-in-use."));
+					"Stop the process. See docs/troubleshooting.md#a-crashed-member-is-not-detected-and-its-port-stays-in-use in the membership manual."));
 	}
 
 	@Test

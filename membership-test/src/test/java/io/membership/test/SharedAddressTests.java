@@ -79,7 +79,8 @@ class SharedAddressTests {
 		assertThat(this.log.messages()).hasSize(replicas)
 			.allMatch((message) -> message.startsWith(CONFLICT)
 					&& message.contains("name of their service in membership.advertise.host")
-					&& message.endsWith("See docs/runbooks.md#membershipaddressconflict."));
+					&& message.contains("Give each process a unique host or port")
+					&& message.endsWith("See docs/runbooks.md#membershipaddressconflict in the membership manual."));
 		assertThat(this.nodes).noneMatch((node) -> ((MembershipFacade) node).isUriTaken());
 	}
 

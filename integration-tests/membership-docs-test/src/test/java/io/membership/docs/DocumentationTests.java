@@ -31,6 +31,8 @@ class DocumentationTests {
 	private static final Pattern TEST_NAME = Pattern
 		.compile("`(?:-Dtest=)?(\\w+(?:Tests|Measurement|Contract|Faults))(?:#(\\w+))?");
 
+	private static final Pattern MANUAL_CALL = Pattern.compile("Manual\\s*\\.see\\(\\s*\"[^\"]+\"\\)");
+
 	private static DocExampleChecker examples;
 
 	@BeforeAll
@@ -113,9 +115,29 @@ class DocumentationTests {
 
 	@Test
 	void pagesAndAnchorsThatMessagesNameExist() {
-		assertThat(SourceCodeSearch.matches(Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]*)?")))
-			.anyMatch((link) -> link.contains("#"))
-			.allMatch((link) -> MarkdownLinkChecker.targetExists(DocumentationFiles.ROOT.resolve("README.md"), link));
+		assertThat(SourceCodeSearch.matches(MANUAL_CALL)).map((call) -> call.split("\"", -1)[1])
+			.hasSizeGreaterThan(30)
+			.allMatch((section) -> exists("docs/" + section));
+	}
+
+	@Test
+	void pagesAndAnchorsThatCommentsNameExist() {
+		assertThat(SourceCodeSearch.matches(Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]*)?"))).isNotEmpty()
+			.allMatch(DocumentationTests::exists);
+	}
+
+	/** The target of any other call would escape the check that it exists. */
+	@Test
+	void messagesNameTheirSectionWithAStringLiteral() {
+		assertThat(SourceCodeSearch.matches(Pattern.compile("Manual\\s*(?:\\.|::)see\\b[^)]*\\)"))).isNotEmpty()
+			.allMatch(MANUAL_CALL.asMatchPredicate());
+	}
+
+	@Test
+	void onlyOnePlaceBuildsPointersToTheManual() {
+		assertThat(SourceCodeSearch.stringLiterals())
+			.filteredOn(Pattern.compile("\\bdocs/|membership manual").asPredicate())
+			.containsExactly("\"See docs/\"", "\" in the membership manual.\"");
 	}
 
 	/** Checks the table whose first column quotes fragments of log messages. */
@@ -149,6 +171,10 @@ class DocumentationTests {
 			.flatMap((file) -> MarkdownCodeBlock.parseAll(file, DocumentationFiles.read(file)).stream())
 			.toList();
 		assertThat(found).hasSizeGreaterThan(70);
+	}
+
+	private static boolean exists(String link) {
+		return MarkdownLinkChecker.targetExists(DocumentationFiles.ROOT.resolve("README.md"), link);
 	}
 
 }

@@ -19,6 +19,13 @@ final class SourceCodeSearch {
 
 	private static final Pattern BLANK_LINE = Pattern.compile("\r?\n\r?\n");
 
+	/**
+	 * Matches a text block, a string, a character or a comment. The last two are matched
+	 * so that a quote in them does not begin a string.
+	 */
+	private static final Pattern LITERAL_OR_COMMENT = Pattern
+		.compile("(?s)\"{3}.*?\"{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)++'|/\\*.*?\\*/|//[^\\n]*");
+
 	private SourceCodeSearch() {
 	}
 
@@ -36,6 +43,15 @@ final class SourceCodeSearch {
 			.flatMap((source) -> pattern.matcher(source).results())
 			.map(MatchResult::group)
 			.distinct()
+			.toList();
+	}
+
+	/** Returns all joined string literals of the main sources, with their quotes. */
+	static List<String> stringLiterals() {
+		return MAIN.stream()
+			.flatMap((source) -> LITERAL_OR_COMMENT.matcher(source).results())
+			.map(MatchResult::group)
+			.filter((token) -> token.startsWith("\""))
 			.toList();
 	}
 

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import io.membership.CidrBlock;
 import io.membership.MemberUri;
 import io.membership.net.IpLiterals;
+import io.membership.support.manual.Manual;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,8 +60,8 @@ public final class AdvertisedRouteWarning {
 			logger
 				.warn("This node chose to advertise {}, but its host reaches the seeds from {}, and no member responds. "
 						+ "The advertised address may belong to another container network, a VPN or a virtual machine. "
-						+ "If the members cannot reach it, set {}. See docs/configuration.md#addresses.", self.host(),
-						sourceHost, setting);
+						+ "If the members cannot reach it, set {}. " + Manual.see("configuration.md#addresses"),
+						self.host(), sourceHost, setting);
 		}
 	}
 

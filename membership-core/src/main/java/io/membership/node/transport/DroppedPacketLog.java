@@ -14,6 +14,7 @@ import io.membership.MemberUri;
 import io.membership.MembershipObserver;
 import io.membership.support.BoundedMap;
 import io.membership.support.LogThrottle;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,8 +124,8 @@ public final class DroppedPacketLog {
 			.addKeyValue("membership.other-mesh", (other != null) ? other : "unknown")
 			.log("Ignoring {} because it belongs to another cluster: {}. This node's cluster name is {}. Check "
 					+ "membership.cluster-name and the seeds on both nodes. Renaming a cluster takes three restarts "
-					+ "with membership.accept-cluster-names. See docs/security.md#rename-a-running-cluster.", peer,
-					(other != null) ? "its cluster name is " + quoted(other) : "its cluster name is unknown",
+					+ "with membership.accept-cluster-names. " + Manual.see("security.md#rename-a-running-cluster"),
+					peer, (other != null) ? "its cluster name is " + quoted(other) : "its cluster name is unknown",
 					quoted(this.clusterName));
 	}
 

@@ -23,6 +23,7 @@ import io.membership.net.StreamPort;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.Message;
 import io.membership.support.BoundedMap;
+import io.membership.support.manual.Manual;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -366,7 +367,7 @@ public final class TcpFallback {
 			logger
 				.warn("UDP appears to be blocked. Using TCP to reach {}{}. To fix this, open UDP port {} on this node "
 						+ "and the UDP ports of those members, in both directions (logged once). A network that forbids "
-						+ "UDP needs membership.transport=tcp. See docs/configuration.md#tcp-fallback.",
+						+ "UDP needs membership.transport=tcp. " + Manual.see("configuration.md#tcp-fallback"),
 						members.stream().limit(MAX_LOGGED_MEMBERS).toList(),
 						(members.size() > MAX_LOGGED_MEMBERS) ? " and others" : "", localAddress().getPort());
 		}

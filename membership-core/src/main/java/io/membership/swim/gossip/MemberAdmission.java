@@ -23,6 +23,7 @@ import io.membership.packet.Message;
 import io.membership.packet.Rumor;
 import io.membership.support.Backoff;
 import io.membership.support.LogThrottle;
+import io.membership.support.manual.Manual;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.DepartedMembers;
 import io.membership.swim.state.MemberTable;
@@ -202,7 +203,7 @@ public final class MemberAdmission {
 			.warn("This node ignored a member's metadata, because the metadata exceeds this node's maximum packet "
 					+ "size: member={} bytes={} maxPacketSize={}. This node's copy of that metadata may be missing or "
 					+ "outdated. The members differ in membership.max-packet-size (logged once). "
-					+ "See docs/runbooks.md#membershipmessagetoolarge.", rumor.uri(), rumor.payload().bytes(),
+					+ Manual.see("runbooks.md#membershipmessagetoolarge"), rumor.uri(), rumor.payload().bytes(),
 					maxPacketSize);
 		return rumor.withoutPayload();
 	}
@@ -258,7 +259,7 @@ public final class MemberAdmission {
 				.log("Rejected a member because the member list is full: member={} status={} maxMembers={}. The "
 						+ "cluster has outgrown membership.max-members, or the list has members that do not exist (not "
 						+ "logged again until the list shrinks to 7/8 of the limit). "
-						+ "See docs/runbooks.md#membershiptoomanymembers.", candidate.uri(), candidate.status(),
+						+ Manual.see("runbooks.md#membershiptoomanymembers"), candidate.uri(), candidate.status(),
 						this.options.get().maxMembers());
 		}
 		if (candidate.isGone()) {

@@ -2,6 +2,7 @@ package io.membership.swim.probe;
 
 import io.membership.MemberUri;
 import io.membership.ProbeResult;
+import io.membership.support.manual.Manual;
 import io.membership.swim.state.MemberTable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,8 +74,8 @@ final class SelfReachabilityCheck {
 		logger.warn("This node cannot reach its own advertised address {}. {} The address may be wrong, a "
 				+ "firewall may block it, or NAT loopback may be off. Check that membership.advertise.host "
 				+ "and membership.advertise.port lead to this node. Behind NAT, the port must be "
-				+ "forwarded for UDP and TCP, with NAT loopback (hairpinning). See docs/configuration.md#addresses.",
-				self, consequence);
+				+ "forwarded for UDP and TCP, with NAT loopback (hairpinning). "
+				+ Manual.see("configuration.md#addresses"), self, consequence);
 	}
 
 }

@@ -43,7 +43,8 @@ class AdvertisedRouteWarningTests {
 		this.warning.check(ON_VPN, List.of(SEED));
 		assertThat(this.log.messages()).singleElement()
 			.asString()
-			.endsWith("membership.advertise.host=192.0.2.7. See docs/configuration.md#addresses.");
+			.endsWith(
+					"membership.advertise.host=192.0.2.7. See docs/configuration.md#addresses in the membership manual.");
 	}
 
 	@Test
@@ -51,7 +52,8 @@ class AdvertisedRouteWarningTests {
 		this.warning.check(MemberUri.of("192.0.2.8", 3301), List.of(SEED));
 		assertThat(this.log.messages()).singleElement()
 			.asString()
-			.endsWith("membership.advertise.host=192.0.2.7. See docs/configuration.md#addresses.");
+			.endsWith(
+					"membership.advertise.host=192.0.2.7. See docs/configuration.md#addresses in the membership manual.");
 	}
 
 	@Test

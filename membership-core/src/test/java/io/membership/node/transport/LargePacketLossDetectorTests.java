@@ -52,7 +52,7 @@ class LargePacketLossDetectorTests {
 				"Large packets to or from peer:3301 appear to be lost, although small packets arrive. The network's MTU is"
 						+ " probably too small for membership.max-packet-size (maxPacketSize, currently 1472 bytes)."
 						+ " This is logged at most every 10 min."
-						+ " See docs/troubleshooting.md#a-member-is-declared-dead-after-its-metadata-has-grown.");
+						+ " See docs/troubleshooting.md#a-member-is-declared-dead-after-its-metadata-has-grown in the membership manual.");
 	}
 
 	@Test

@@ -2,7 +2,7 @@ package io.membership.spring.boot.autoconfigure;
 
 import io.membership.Membership;
 import io.membership.MessageException;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.rotation.internal.KeyRotationResponder;

@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import io.membership.EventRejectedException;
 import io.membership.Membership;
 import io.membership.MembershipCipher;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 import io.membership.InvalidPayloadException;
 import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalWebServer;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal;
 import java.lang.reflect.Method;
 import java.time.Instant;
 
+import io.membership.support.manual.Manual;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,7 @@ public final class DaylightSavingCheck {
 	private static void warn(Method method, ZonedCronExpression expression) {
 		logger.warn("A scheduled job is skipped or runs twice when daylight saving time begins or ends: "
 				+ "method={}.{} cron='{}' zone={}. A time outside the changeover avoids that, and so does "
-				+ "the zone UTC, which shifts the job's local time. See docs/exclusive.md#daylight-saving-time.",
+				+ "the zone UTC, which shifts the job's local time. " + Manual.see("exclusive.md#daylight-saving-time"),
 				method.getDeclaringClass().getSimpleName(), method.getName(), expression.cron(), expression.zone());
 	}
 

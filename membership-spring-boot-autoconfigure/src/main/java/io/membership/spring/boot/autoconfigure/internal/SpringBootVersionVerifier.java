@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.SpringBootVersion;
@@ -70,7 +71,7 @@ public final class SpringBootVersionVerifier
 
 		private static final String ACTION = "Upgrade to Spring Boot 4.0 or later. To stay on this version, replace the membership "
 				+ "starters with io.membership:membership-core and declare a Membership bean. Setting "
-				+ "membership.enabled=false does not skip this check. See docs/plain-java.md#spring-boot-3.";
+				+ "membership.enabled=false does not skip this check. " + Manual.see("plain-java.md#spring-boot-3");
 
 		private final String description;
 

@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 import io.membership.MembershipException;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -36,7 +37,7 @@ final class TcpPortConflictFailureAnalyzer implements FailureAnalyzer, Ordered {
 	private static final String REMEDY = "'membership.port' to a port that no server of the application uses.";
 
 	private static final String UDP_ONLY = " 'membership.transport=udp' also keeps the TCP port free, but then messages"
-			+ " are not delivered and cache evictions are slower. See docs/security.md#ports-to-open.";
+			+ " are not delivered and cache evictions are slower. " + Manual.see("security.md#ports-to-open");
 
 	private final Environment environment;
 

@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure.internal.property;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal.property;
 
 import io.membership.SocketBindException;
+import io.membership.support.manual.Manual;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -35,8 +36,8 @@ final class SocketBindFailureAnalyzer extends AbstractFailureAnalyzer<SocketBind
 						+ StringUtils.trimTrailingCharacter(reason, '.') + ".",
 				"Stop the process that uses the port, set 'membership.port' to another port (0 for any free port),"
 						+ " or set 'membership.port-auto-increment' to true to use the next free port."
-						+ (SPRING_TEST_PRESENT ? TEST_HINT : "")
-						+ " A seed needs a fixed port. See docs/reference/members.md#run-several-nodes-on-a-host-or-none.",
+						+ (SPRING_TEST_PRESENT ? TEST_HINT : "") + " A seed needs a fixed port. "
+						+ Manual.see("reference/members.md#run-several-nodes-on-a-host-or-none"),
 				cause);
 	}
 

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.YamlTypeCoercionFinder.Change;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,7 +179,7 @@ final class YamlCoercionWarningBindHandler extends AbstractBindHandler {
 				: " from " + change.written() + " to '" + change.read() + "'. Put it in quotes: \"" + change.written()
 						+ "\".";
 		return subject + remedy + " If members must agree on it, note that running members use the changed text. "
-				+ "See docs/configuration.md#quote-text-in-yaml.";
+				+ Manual.see("configuration.md#quote-text-in-yaml");
 	}
 
 }

@@ -13,7 +13,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRequest.Operation;
 import io.membership.support.MemberStatuses;
 

@@ -15,6 +15,7 @@ import io.membership.MessageException;
 import io.membership.ReceivedMessage;
 import io.membership.TopicRegistration;
 import io.membership.spring.boot.autoconfigure.rotation.internal.RotationRequest.Operation;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +91,7 @@ public final class KeyRotationResponder implements AutoCloseable {
 		logger.warn("The installed encryption key is not stored: fingerprint={}. Once the cluster uses it, "
 				+ "this node cannot rejoin after a restart. Until the last step of the rotation, "
 				+ "membership.encryption.keys needs both the new and the old key. "
-				+ "See docs/security.md#rotate-with-the-endpoint.", fingerprint);
+				+ Manual.see("security.md#rotate-with-the-endpoint"), fingerprint);
 	}
 
 	private RotationReply use(String fingerprint, MemberUri requester) {

@@ -16,6 +16,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.support.LogThrottle;
+import io.membership.support.manual.Manual;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -247,7 +248,7 @@ final class EvictionEventPublisher {
 			this.delayWarning.warn(
 					"Evictions cannot be sent yet, so other instances keep stale values: caches={}. {}. Still "
 							+ "retrying. Without TCP, the instances can send far fewer evictions. "
-							+ "See docs/reference/caches.md#run-without-tcp.",
+							+ Manual.see("reference/caches.md#run-without-tcp"),
 					this.log.cachesAfter(position()), cause.getMessage());
 		}
 	}

@@ -20,7 +20,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.Subscription;
 import io.membership.packet.Hash64;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.membership.spring.boot.autoconfigure.discovery.MembershipServiceInstance;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.InstanceWeight;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +58,7 @@ final class IgnoredWeightsWarning {
 							+ "the same share of this application's calls, because weighted load balancing is not "
 							+ "turned on here. Weights apply if 'spring.cloud.loadbalancer.configurations' is "
 							+ "'weighted', or with a load balancing feature such as 'membership.discovery.warm-up'. "
-							+ "See docs/discovery.md#weights.",
+							+ Manual.see("discovery.md#weights"),
 					this.service,
 					instances.stream()
 						.filter(MembershipServiceInstance.class::isInstance)

@@ -11,7 +11,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettings;
 import io.membership.spring.boot.autoconfigure.discovery.internal.settings.ServiceSettingsLookup;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,7 +12,7 @@ import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.HealthEntry;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
-import io.membership.spring.boot.autoconfigure.internal.SharedAdvice;
+import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -15,6 +15,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Exclus
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.LockRow;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.DatabaseClock;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.time.MonotonicClock;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,8 @@ public final class LostWriteDetector {
 	private static final Logger logger = LoggerFactory.getLogger(LostWriteDetector.class);
 
 	private static final String ADVICE = "In tests, exclude the tables for exclusive jobs from the cleanup. In "
-			+ "production, only a synchronous standby prevents this. " + "See docs/job-database.md#database-failover.";
+			+ "production, only a synchronous standby prevents this. "
+			+ Manual.see("job-database.md#database-failover");
 
 	private final LockRegistry locks;
 

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +78,7 @@ public final class MissingPrimaryKeyDetector {
 		return "Exclusive jobs cannot commit or may overlap, because tables lack their primary keys: tables="
 				+ damaged.stream().map(this::nameOf).toList()
 				+ ". The likely cause is pg_restore beside a running instance. Delete the duplicate rows, and add the "
-				+ "missing keys. See docs/job-database.md#tables-and-upgrades. On PostgreSQL: "
+				+ "missing keys. " + Manual.see("job-database.md#tables-and-upgrades") + " On PostgreSQL: "
 				+ damaged.stream().map((table) -> table.repair(nameOf(table))).collect(Collectors.joining(" "));
 	}
 

@@ -248,7 +248,7 @@ class RemovalExecutorTests {
 		endLoads();
 		this.watchdogTasks.forEach(Runnable::run);
 		assertThat(output).containsOnlyOnce(
-				"reads of the evicted key cannot use the cache. cache=stuck. See docs/reference/caches.md#keep-loads-short.");
+				"reads of the evicted key cannot use the cache. cache=stuck. See docs/reference/caches.md#keep-loads-short in the membership manual.");
 	}
 
 	@Test

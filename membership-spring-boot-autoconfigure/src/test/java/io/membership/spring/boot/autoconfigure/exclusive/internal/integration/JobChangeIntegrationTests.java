@@ -310,9 +310,11 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 	@Test
 	void runWithoutATransactionIsWarnedAbout(CapturedOutput output) {
 		Instance only = new Instance(Yearly.class);
-		assertThat(output).containsOnlyOnce("See docs/exclusive.md#writes-that-are-not-fenced.");
+		String advice = "@Exclusive(retries = 0) prevents that, but a crashed run is then not repeated, so its work can "
+				+ "stay incomplete. See docs/exclusive.md#writes-that-are-not-fenced in the membership manual.";
+		assertThat(output).containsOnlyOnce(advice);
 		only.triggerScheduledTasks();
-		assertThat(output).contains("its writes can happen twice. See docs/exclusive.md#writes-that-are-not-fenced.");
+		assertThat(output).contains("its writes can happen twice. " + advice);
 	}
 
 	@Test

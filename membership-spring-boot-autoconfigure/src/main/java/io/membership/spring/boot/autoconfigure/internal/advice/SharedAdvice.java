@@ -1,6 +1,7 @@
-package io.membership.spring.boot.autoconfigure.internal;
+package io.membership.spring.boot.autoconfigure.internal.advice;
 
 import io.membership.support.Advice;
+import io.membership.support.manual.Manual;
 
 /**
  * The advice that ends several log messages and errors. A message gives at most one step,
@@ -24,14 +25,15 @@ public final class SharedAdvice {
 	 * For a step of a key rotation that was rejected, because it would lock out members.
 	 */
 	public static final String FORCED_KEY_STEP = "The parameter 'force' skips this check, which can partition the cluster "
-			+ "until all members have the same keys. See docs/reference/endpoints.md#key-rotation-results.";
+			+ "until all members have the same keys. " + Manual.see("reference/endpoints.md#key-rotation-results");
 
 	/** Follows a step that changes the value of {@code membership.cluster-name}. */
 	public static final String RENAMES_CLUSTER = " That renames the cluster, which splits a running one unless you do it in "
-			+ "three stages. See docs/security.md#rename-a-running-cluster.";
+			+ "three stages. " + Manual.see("security.md#rename-a-running-cluster");
 
 	/** For the two warnings about server-sent event streams that occupy threads. */
-	public static final String BLOCKING_WRITES = "See docs/reference/messages.md#keep-slow-sse-clients-from-delaying-others.";
+	public static final String BLOCKING_WRITES = Manual
+		.see("reference/messages.md#keep-slow-sse-clients-from-delaying-others");
 
 	private SharedAdvice() {
 	}
