@@ -77,6 +77,14 @@ class GatewayRetryVetoTests {
 	}
 
 	@Test
+	void retryThatReturnsAfterAStatusOfAnotherInstanceEndsNoRetries() {
+		fail("a", new TimeoutException());
+		respond("b");
+		fail("a", new TimeoutException());
+		assertThatNoException().isThrownBy(() -> this.veto.onStart(request("/orders")));
+	}
+
+	@Test
 	void fallbackToAnotherPathBegins() {
 		timeOutOnBothInstances();
 		assertThatNoException().isThrownBy(() -> this.veto.onStart(request("/fallback")));
@@ -111,6 +119,15 @@ class GatewayRetryVetoTests {
 		this.veto.onStart(request);
 		this.veto.onStartRequest(request, response);
 		this.veto.onComplete(new CompletionContext<>(CompletionContext.Status.FAILED, failure, request, response));
+	}
+
+	private void respond(String host) {
+		Request<Object> request = request("/orders");
+		Response<ServiceInstance> response = new DefaultResponse(SimulatedService.instance(host));
+		this.service.choose(host);
+		this.veto.onStart(request);
+		this.veto.onStartRequest(request, response);
+		this.veto.onComplete(new CompletionContext<>(CompletionContext.Status.SUCCESS, request, response));
 	}
 
 	private Request<Object> request(String path) {
