@@ -37,7 +37,10 @@ enum Dependency {
 			"spring-boot-grpc-client|spring-grpc-core|grpc-.*|netty-(?!.*(epoll|quic|dns)).*"),
 
 	GRPC_SERVER("spring-boot-starter-grpc-server",
-			"spring-boot-grpc-server|spring-grpc-core|grpc-.*|netty-(?!.*(epoll|quic|dns)).*");
+			"spring-boot-grpc-server|spring-grpc-core|grpc-.*|netty-(?!.*(epoll|quic|dns)).*"),
+
+	/** No section names these, so no process gets them. */
+	TEST_SLICES("spring-boot-webmvc-test", "spring-boot-(restclient|webclient|webmvc)-test");
 
 	final String artifact;
 
