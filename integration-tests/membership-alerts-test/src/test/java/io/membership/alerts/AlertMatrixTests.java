@@ -76,7 +76,7 @@ class AlertMatrixTests {
 
 		SoftAssertions softly = new SoftAssertions();
 		for (int i = 0; i < faults.size(); i++) {
-			verify(faults.get(i), setup, alertsOf(i, alerts), softly);
+			verify(faults.get(i), alertsOf(i, alerts), softly);
 		}
 		for (int i = 0; i < operations.size(); i++) {
 			softly.assertThat(alertsOf(faults.size() + i, alerts)).as(operations.get(i).name()).isEmpty();
@@ -88,7 +88,7 @@ class AlertMatrixTests {
 		softly.assertAll();
 	}
 
-	private static void verify(Fault fault, ScrapeSetup setup, List<Alert> alerts, SoftAssertions softly) {
+	private static void verify(Fault fault, List<Alert> alerts, SoftAssertions softly) {
 		String name = fault.alert() + ", " + fault.name();
 		int first = alerts.stream().mapToInt(Alert::seconds).min().orElse(SimulatedPod.NEVER);
 		System.out.println(name + ": " + first + " s");

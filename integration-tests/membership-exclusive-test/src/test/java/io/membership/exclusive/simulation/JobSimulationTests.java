@@ -62,14 +62,14 @@ class JobSimulationTests {
 	}
 
 	@Test
-	void runStopsForTwoSwitchesAndFinishesWhereNoInstanceIsLeft() {
+	void runStopsForEachSwitchAndFinishesWhenAnInstanceAcceptsWork() {
 		Result result = runAndVerify(this.onH2,
 				parse("timing=1 instances=3 jobs=cron,stoppable,loop settings= faults="
 						+ "decline:run-begins@stoppable:40000:2000,".repeat(3)
 						+ "decline:run-begins@loop:60000:10000,decline:all:80000:25000"));
 		assertThat(result.journal().rowsOf("stoppable")).filteredOn((row) -> row.trigger() == 45_000)
 			.map((row) -> row.isCompleted() ? row.outcome() : row.reason())
-			.containsExactly("stopped", "stopped", "completed");
+			.containsExactly("stopped", "stopped", "stopped", "completed");
 	}
 
 	@Test
