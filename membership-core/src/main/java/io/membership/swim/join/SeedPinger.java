@@ -24,6 +24,9 @@ final class SeedPinger {
 
 	private static final int MAX_ECHOES = 256;
 
+	/** These span a few seconds, so that a seed that merely starts late gets no echo. */
+	private static final int PINGS_BEFORE_ECHO = 3;
+
 	private final ProtocolEnvironment environment;
 
 	private final Supplier<MembershipOptions> options;
@@ -39,7 +42,7 @@ final class SeedPinger {
 	/** The latest echo to each seed. */
 	private final Map<MemberUri, Echo> echoes = new BoundedMap<>(MAX_ECHOES);
 
-	private final Map<MemberUri, Boolean> pinged = new BoundedMap<>(MAX_ECHOES);
+	private final Map<MemberUri, Integer> pingCounts = new BoundedMap<>(MAX_ECHOES);
 
 	SeedPinger(ProtocolEnvironment environment, Supplier<MembershipOptions> options, PauseAwareClock clock,
 			MemberTable table, Pings pings) {
@@ -83,7 +86,8 @@ final class SeedPinger {
 	 * Without extensions, this node may still count as having left, and gets no contact.
 	 */
 	private void echoIfNotCalledBack(MemberUri seed) {
-		if (this.table.isTarantoolMode() && this.table.isUnknown(seed) && this.pinged.put(seed, true) != null) {
+		if (this.table.isTarantoolMode() && this.table.isUnknown(seed)
+				&& this.pingCounts.merge(seed, 1, Integer::sum) > PINGS_BEFORE_ECHO) {
 			Echo echo = new Echo(seed, false, this.clock.responseTimer());
 			this.echoes.put(seed, echo);
 			echo.timestamp = this.pings.echo(seed, false);
