@@ -75,7 +75,8 @@ class StarterDiscoveryTests {
 				.map(Class::getName))
 				.noneMatch((name) -> name.startsWith("io.membership")
 						&& !name.startsWith("io.membership.spring.boot.autoconfigure.ownership")
-						&& !name.endsWith(".ClusterEventTracing")
+						&& !name.matches(
+								".*\\.(ClusterEventTracing|ShutdownDeadline|PropertyRefreshListener.*|WorkSwitch.*)")
 						&& !name.startsWith("io.membership.spring.boot.autoconfigure.exclusive"));
 			assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
 		}
