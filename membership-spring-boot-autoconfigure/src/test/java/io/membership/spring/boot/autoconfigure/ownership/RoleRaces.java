@@ -25,6 +25,7 @@ public final class RoleRaces {
 	}
 
 	private static void listenerReturnsFirst(Consumer<RoleCandidate> giveUp) {
+		// The listener sleeps, so that a withdrawal that does not wait can overtake it
 		try (RoleCandidate candidate = new RoleCandidate(() -> Thread.sleep(20))) {
 			// The role's thread starts the other one, so that both reach the role
 			// together
