@@ -1,25 +1,32 @@
 package io.membership.spring.boot.autoconfigure;
 
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 import javax.sql.DataSource;
 
 import io.membership.spring.boot.autoconfigure.cache.MembershipCacheAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.cache.internal.interception.ClusteredCacheRegistry;
 import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.SchedulerAccessor;
 import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.core.convert.converter.Converter;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
@@ -80,6 +87,75 @@ class BackgroundBeanTests {
 				assertThat(context).hasNotFailed();
 				verifyNoInteractions(untouched);
 			});
+	}
+
+	@Test
+	void converterOfPropertiesCanUseABackgroundBean() {
+		this.runner.withUserConfiguration(PriceConversion.class).run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
+	void backgroundBeanOfAPostProcessorCreatesNoBeanOfTheLibraryEarly() {
+		this.runner.withUserConfiguration(EarlyRates.class)
+			.run((context) -> assertThat(context.getBean(EarlyRates.Recorder.class).types)
+				.contains(ClusteredCacheRegistry.class, SchedulerAccessor.class));
+	}
+
+	static class PriceConversion {
+
+		@Bean(bootstrap = Bean.Bootstrap.BACKGROUND)
+		static Rates rates() {
+			return new Rates();
+		}
+
+		@Bean
+		@ConfigurationPropertiesBinding
+		static PriceConverter priceConverter(Rates rates) {
+			return new PriceConverter(rates);
+		}
+
+	}
+
+	static class EarlyRates {
+
+		@Bean(bootstrap = Bean.Bootstrap.BACKGROUND)
+		static Rates rates() {
+			return new Rates();
+		}
+
+		@Bean
+		static Recorder recorder(Rates rates) {
+			return new Recorder();
+		}
+
+		/** Sees only the beans that are created after it. */
+		static class Recorder implements BeanPostProcessor {
+
+			final Set<Class<?>> types = ConcurrentHashMap.newKeySet();
+
+			@Override
+			public Object postProcessBeforeInitialization(Object bean, String beanName) {
+				this.types.add(bean.getClass());
+				return bean;
+			}
+
+		}
+
+	}
+
+	record Rates() {
+	}
+
+	record Price(String amount, Rates rates) {
+	}
+
+	record PriceConverter(Rates rates) implements Converter<String, Price> {
+
+		@Override
+		public Price convert(String amount) {
+			return new Price(amount, this.rates);
+		}
+
 	}
 
 	static class ExclusiveJob {

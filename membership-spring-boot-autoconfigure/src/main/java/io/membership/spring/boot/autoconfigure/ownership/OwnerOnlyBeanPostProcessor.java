@@ -3,12 +3,16 @@ package io.membership.spring.boot.autoconfigure.ownership;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
 
+import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.internal.BackgroundBeanDependencies;
 import io.membership.spring.boot.autoconfigure.internal.DaylightSavingCheck;
 import io.membership.spring.boot.autoconfigure.internal.SkippableMethodPostProcessor;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import io.membership.spring.boot.ownership.OwnerOnly;
 
+import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Proxies beans that have {@link OwnerOnly} methods. It also registers this instance as a
@@ -16,7 +20,8 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
  * method.
  */
 @SuppressWarnings("serial")
-final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<OwnerOnly> {
+final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<OwnerOnly>
+		implements BeanFactoryInitializer<ConfigurableListableBeanFactory> {
 
 	private final ConfigurableBeanFactory beans;
 
@@ -28,6 +33,11 @@ final class OwnerOnlyBeanPostProcessor extends SkippableMethodPostProcessor<Owne
 		this.beans = beans;
 		this.registry = registry;
 		setInterceptor(new OwnerOnlyInterceptor(registry, this::name, tracing));
+	}
+
+	@Override
+	public void initialize(ConfigurableListableBeanFactory beanFactory) {
+		BackgroundBeanDependencies.create(beanFactory, OwnerOnlyJobRegistry.class, Platform.class);
 	}
 
 	@Override
