@@ -99,26 +99,39 @@ final class SeedPinger {
 	}
 
 	/**
-	 * Checks an alias if one is due. A suspect member is left to the failure detector,
-	 * because it may be overloaded.
+	 * Checks the aliases that are due. A load balancer also gets early checks, because it
+	 * can lead nodes that start together into separate groups.
 	 */
-	void checkAlias() {
-		MemberUri alias = this.table.hasAlivePeer() ? this.aliases.nextToCheck(this.table.aliveCount()) : null;
-		if (alias != null && this.table.isUnknown(alias)
-				&& !this.table.hasStatus(memberAt(alias), MemberStatus.SUSPECT)) {
-			sendEcho(alias, true);
+	void checkAliases() {
+		if (!this.table.hasAlivePeer()) {
+			return;
+		}
+		this.aliases.dueForEarlyCheck()
+			.stream()
+			.filter(this::mayBeLoadBalancer)
+			.forEach((alias) -> check(alias, false));
+		MemberUri next = this.aliases.nextToCheck(this.table.aliveCount());
+		if (next != null) {
+			check(next, true);
+		}
+	}
+
+	/** A suspect member is left to the failure detector, because it may be overloaded. */
+	private void check(MemberUri alias, boolean isRegularCheck) {
+		if (this.table.isUnknown(alias) && !this.table.hasStatus(memberAt(alias), MemberStatus.SUSPECT)) {
+			sendEcho(alias, isRegularCheck);
 		}
 	}
 
 	/**
 	 * An ordinary PING follows an unanswered echo, because only it is repeated by TCP.
 	 */
-	private void sendEcho(MemberUri seed, boolean isCheck) {
+	private void sendEcho(MemberUri seed, boolean isRegularCheck) {
 		Echo earlier = this.echoes.get(seed);
 		if (earlier != null && earlier.timer.isScheduled()) {
 			return;
 		}
-		Echo echo = new Echo(seed, isCheck, this.clock.responseTimer());
+		Echo echo = new Echo(seed, isRegularCheck, this.clock.responseTimer());
 		this.echoes.put(seed, echo);
 		Duration timeout = this.options.get().ackTimeout();
 		echo.timer.schedule(this.table.hasAlivePeer() ? timeout : timeout.dividedBy(2), () -> {
@@ -150,7 +163,7 @@ final class SeedPinger {
 		}
 		echo.answers++;
 		this.aliases.onAnswer(echo.seed, sender, this.environment.random());
-		if (echo.isCheck && echo.answers > 1) {
+		if (echo.isRegularCheck && echo.answers > 1) {
 			this.aliases.skipCheck();
 		}
 		if (sender.equals(echo.seed)) {
@@ -185,7 +198,7 @@ final class SeedPinger {
 
 		private final MemberUri seed;
 
-		private final boolean isCheck;
+		private final boolean isRegularCheck;
 
 		private final PauseAwareClock.Timer timer;
 
@@ -193,9 +206,9 @@ final class SeedPinger {
 
 		private int answers;
 
-		Echo(MemberUri seed, boolean isCheck, PauseAwareClock.Timer timer) {
+		Echo(MemberUri seed, boolean isRegularCheck, PauseAwareClock.Timer timer) {
 			this.seed = seed;
-			this.isCheck = isCheck;
+			this.isRegularCheck = isRegularCheck;
 			this.timer = timer;
 		}
 

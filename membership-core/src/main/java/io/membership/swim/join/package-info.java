@@ -18,7 +18,8 @@
  * so that a seed is still found if UDP is blocked.</li>
  * <li><b>Aliases are checked again,</b> because an alias can move to another part of a
  * split cluster while its member stays alive. The members share these checks, so a seed's
- * load hardly grows with their number.</li>
+ * load hardly grows with their number. An alias that may be a load balancer also gets
+ * four early checks, because nodes that start together can form separate groups.</li>
  * </ul>
  * {@code ClusterJoiner} decides when a seed is missing, {@code SeedPinger} sends the
  * echoes, and {@code SeedAliases} keeps the answers and paces the checks.

@@ -98,6 +98,34 @@ class SeedAliasTests {
 	}
 
 	@Test
+	void groupsThatALoadBalancerHasFormedAtTheStartMergeWithinAFewPeriods() {
+		List<VirtualNode> nodes = List.of(start(1), start(2));
+		this.alias.leadTo(nodes.get(0));
+		join(nodes.get(1));
+		this.cluster.advance(PERIOD.multipliedBy(2));
+		assertThat(nodes).allMatch((node) -> node.seesAlive(2));
+		this.alias.leadTo(start(3));
+		this.cluster.until("the groups merge", PERIOD.multipliedBy(3), () -> nodes.get(1).seesAlive(3));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, 0", "false, 4" })
+	void onlyAnAliasThatIsNoMembersAddressGetsEarlyChecks(boolean isMembersAddress, int earlyChecks) {
+		VirtualNode seed = start(1);
+		VirtualNode node = startAtIpAddress();
+		if (isMembersAddress) {
+			node.environment().setMemberAt(this.alias.uri(), seed.uri());
+		}
+		this.alias.leadTo(seed);
+		join(node);
+		this.cluster.advance(MOMENT);
+		this.alias.received.clear();
+		this.cluster.advance(PERIOD.multipliedBy(4 * SeedAliases.MIN_CHECK_PERIODS));
+		// An early check can take the place of a regular one
+		assertThat(this.alias.received).hasSizeBetween(3 + earlyChecks, 4 + earlyChecks).allMatch(Message.Ping::isEcho);
+	}
+
+	@Test
 	void ordinaryPingFollowsAnUnansweredCheckAtOnce() {
 		formThroughAlias();
 		this.alias.leadTo();
