@@ -94,17 +94,19 @@ spec:
         - record: membership:view:settled
           expr: membership:view:alive and membership:view:alive offset 2m
         # The highest number of members that a node or Prometheus has counted for 2 minutes.
+        # The subqueries read the scraped series, because a recorded one has too few samples if the rules run once a minute.
         - record: membership:view:expected
           expr: |
             max by (mesh, scope) (
-              min_over_time(membership:view:alive[2m]) and membership:view:settled
+              0 * membership:view:settled + ignoring (scope) group_left min_over_time(membership_node_alive[2m:15s])
               or count by (mesh, scope) (group by (mesh, scope, member) (membership:view:settled))
             )
         # Fires if a node has counted too few members, or considered a running member dead, for 2 minutes. An isolated node has its own alert.
         - alert: MembershipViewsDiffer
           expr: |
             group by (namespace, mesh) (
-              (max_over_time(membership:view:alive[2m]) and membership:view:settled) < on (mesh, scope) group_left membership:view:expected
+              0 * membership:view:settled + ignoring (scope) group_left max_over_time(membership_node_alive[2m:15s])
+              < on (mesh, scope) group_left membership:view:expected
               unless on (mesh, scope) (membership:view:alive and on (namespace, job, instance) ALERTS{alertname="MembershipNodeIsAlone"})
               or
               membership:member:unreachable_seconds > 120
@@ -121,8 +123,8 @@ spec:
         - alert: MembershipWrongSuspicions
           expr: |
             max by (namespace, mesh) (
-              sum without (from, to) (increase(membership_status_changes_total{from="suspect", to="alive"}[10m]))
-              * ignoring (mesh) group_left (mesh) max without (member) (membership_node_info)
+              sum by (namespace, job, instance) (increase(membership_status_changes_total{from="suspect", to="alive"}[10m]))
+              * on (namespace, job, instance) group_left (mesh) max by (namespace, job, instance, mesh) (membership_node_info)
             ) > 10
           labels:
             severity: warning
@@ -133,8 +135,8 @@ spec:
         - alert: MembershipOtherKeyOrMesh
           expr: |
             sum by (namespace, mesh) (
-              sum without (reason) (increase(membership_datagrams_dropped_total{reason=~"undecryptable|replayed|misdirected|other-cluster|foreign-network"}[2m]))
-              * ignoring (mesh) group_left (mesh) max without (member) (membership_node_info)
+              sum by (namespace, job, instance) (increase(membership_datagrams_dropped_total{reason=~"undecryptable|replayed|misdirected|other-cluster|foreign-network"}[2m]))
+              * on (namespace, job, instance) group_left (mesh) max by (namespace, job, instance, mesh) (membership_node_info)
             ) > 0
           for: 2m
           labels:

@@ -390,6 +390,22 @@ tests:
       - alertname: MembershipOtherKeyOrMesh
         eval_time: 10m
 
+  - name: the scrape adds its own label "mesh"
+    interval: 15s
+    input_series:
+      - series: membership_node_info{mesh="east", exported_mesh="shop", member="a:3301", job="orders", instance="a:8080"}
+        values: 1x60
+      - series: membership_datagrams_dropped_total{mesh="east", reason="undecryptable", job="orders", instance="a:8080"}
+        values: 0+1x60
+      - series: membership_status_changes_total{mesh="east", from="suspect", to="alive", job="orders", instance="a:8080"}
+        values: 0+1x60
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="MembershipOtherKeyOrMesh"}', value: 1 }
+          - { labels: '{alertname="MembershipWrongSuspicions"}', value: 1 }
+
   - name: all nodes run on one host and share the instance label
     interval: 15s
     input_series:

@@ -78,6 +78,30 @@ class AlertRulesTests {
 	}
 
 	@Test
+	void rulesThatRunOnceAMinuteSeeTheCountsOfEveryScrape(@TempDir Path folder) throws IOException {
+		String tests = """
+				rule_files: [ alerts.yml ]
+				evaluation_interval: 1m
+				tests:
+				  - interval: 15s
+				    input_series:
+				      - series: membership_node_info{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
+				        values: 1x40
+				      - series: membership_node_alive{mesh="shop", member="a:3301", job="orders", instance="a:8080"}
+				        values: %s
+				      - series: membership_node_info{mesh="shop", member="b:3301", job="orders", instance="b:8080"}
+				        values: 1x40
+				      - series: membership_node_alive{mesh="shop", member="b:3301", job="orders", instance="b:8080"}
+				        values: %s
+				    promql_expr_test:
+				      - expr: ALERTS
+				        eval_time: 8m
+				""".formatted("13 12 12 12 ".repeat(10).strip(), "12 13 12 12 ".repeat(10).strip());
+
+		assertThat(Promtool.run(tests, folder)).contains("SUCCESS");
+	}
+
+	@Test
 	void writtenSeriesCoverScrapeSetupsLabelsAndTiming(@TempDir Path folder) throws IOException {
 		assertThat(Promtool.run(Files.readString(Path.of("src", "test", "resources", "alerts-tests.yml")), folder))
 			.contains("SUCCESS");
