@@ -35,6 +35,8 @@ final class RoleCandidate implements AutoCloseable {
 
 	volatile boolean declinesWork;
 
+	volatile boolean hasMoved;
+
 	private final GenericApplicationContext context = new GenericApplicationContext();
 
 	private final Ownership ownership = proxy(Ownership.class, (self, method, arguments) -> answer(method.getName()));
@@ -69,7 +71,7 @@ final class RoleCandidate implements AutoCloseable {
 			this.steps.add(WITHDRAWN);
 		}
 		return switch (method) {
-			case "isMine" -> !this.steps.contains(WITHDRAWN);
+			case "isMine" -> !this.hasMoved && !this.steps.contains(WITHDRAWN);
 			case "isSettled" -> true;
 			case "owners" -> List.of(MemberUri.of("other", 1));
 			case "owner" -> Optional.of(MemberUri.of("other", 1));
