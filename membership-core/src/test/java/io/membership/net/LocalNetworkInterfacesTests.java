@@ -47,9 +47,11 @@ class LocalNetworkInterfacesTests {
 			10.9.0.1,  0, 0.0.0.0,    10.9.0.1
 			10.9.0.1, 24,        ,    10.9.0.1
 			""")
-	void broadcastAddressIsDerivedIfNoneIsConfigured(InetAddress local, int prefixLength,
-			@Nullable InetAddress reported, InetAddress expected) {
-		assertThat(LocalNetworkInterfaces.broadcastAddress(local, prefixLength, reported)).isEqualTo(expected);
+	void broadcastAddressIsDerivedIfNoneIsConfigured(String local, int prefixLength, @Nullable String reported,
+			String expected) throws UnknownHostException {
+		InetAddress reportedAddress = (reported != null) ? InetAddress.getByName(reported) : null;
+		assertThat(LocalNetworkInterfaces.broadcastAddress(InetAddress.getByName(local), prefixLength, reportedAddress))
+			.isEqualTo(InetAddress.getByName(expected));
 	}
 
 	@Test

@@ -1,6 +1,7 @@
 package io.membership.node;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Set;
 
@@ -8,10 +9,10 @@ import io.membership.MemberUri;
 import io.membership.Seed;
 import io.membership.SeedProvider;
 import io.membership.test.CapturedLog;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,9 +24,9 @@ class BoundBroadcastWarningTests {
 	@RegisterExtension
 	final CapturedLog log = new CapturedLog(BoundBroadcastWarning.class).onTestThread();
 
-	@ParameterizedTest
-	@ValueSource(strings = "192.0.2.1")
-	void warnsIfABoundNodeDependsOnBroadcasts(InetAddress bound) {
+	@Test
+	void warnsIfABoundNodeDependsOnBroadcasts() throws UnknownHostException {
+		InetAddress bound = InetAddress.getByName(SELF.host());
 		BoundBroadcastWarning.check(new SeedSettings(Set.of(SELF), List.of(), 3301), SELF, bound, "Linux");
 		assertThat(this.log.warnings()).singleElement()
 			.asString()
@@ -35,14 +36,15 @@ class BoundBroadcastWarningTests {
 	@ParameterizedTest
 	@CsvSource({ "0, 192.0.2.1, Linux", "3301, 0.0.0.0, Linux", "3301, 127.0.0.1, Linux",
 			"3301, 192.0.2.1, Windows 11" })
-	void isSilentIfNoBroadcastIsLost(int port, InetAddress bound, String operatingSystem) {
+	void isSilentIfNoBroadcastIsLost(int port, String address, String operatingSystem) throws UnknownHostException {
+		InetAddress bound = InetAddress.getByName(address);
 		BoundBroadcastWarning.check(new SeedSettings(Set.of(), List.of(), port), SELF, bound, operatingSystem);
 		assertThat(this.log.warnings()).isEmpty();
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = "192.0.2.1")
-	void isSilentIfTheNodeHasSeeds(InetAddress bound) {
+	@Test
+	void isSilentIfTheNodeHasSeeds() throws UnknownHostException {
+		InetAddress bound = InetAddress.getByName(SELF.host());
 		SeedProvider provider = List::of;
 		BoundBroadcastWarning.check(new SeedSettings(Set.of(Seed.parse("other:3301")), List.of(), 3301), SELF, bound,
 				"Linux");
