@@ -143,7 +143,7 @@ class RoleEventPublisherTests {
 	}
 
 	/**
-	 * With 20 roles, this instance almost certainly owns at least one, regardless of its
+	 * With 20 roles and a high weight, this instance owns at least one, regardless of its
 	 * port.
 	 */
 	@Test
@@ -151,7 +151,9 @@ class RoleEventPublisherTests {
 	void yieldedInstanceReturnsWhenTooFewCandidatesRemain() {
 		List<String> roles = IntStream.range(0, 20).mapToObj((role) -> "role" + role).toList();
 		try (LoopbackCluster loopbackCluster = new LoopbackCluster()) {
-			this.integrationRunner.withPropertyValues(TOO_FEW, "membership.ownership.roles=" + String.join(",", roles))
+			this.integrationRunner
+				.withPropertyValues(TOO_FEW, "membership.ownership.weight=10",
+						"membership.ownership.roles=" + String.join(",", roles))
 				.run((context) -> {
 					Membership node = context.getBean(Membership.class);
 					Membership one = loopbackCluster.start(LoopbackCluster.builder().seeds(node.myself().uri()));
