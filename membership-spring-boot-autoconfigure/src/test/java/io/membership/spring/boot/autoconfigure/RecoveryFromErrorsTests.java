@@ -83,6 +83,10 @@ class RecoveryFromErrorsTests {
 				// The instances start new work between two shortages
 				Thread.sleep(100);
 			}
+			if (!stopped.isEmpty()) {
+				Thread.getAllStackTraces()
+					.forEach((thread, stack) -> System.out.println(thread + " " + List.of(stack)));
+			}
 			Files.writeString(Path.of(arguments[0]), "shortages=" + shortages + " stopped=" + stopped,
 					StandardCharsets.UTF_8);
 			Runtime.getRuntime().halt(0);
