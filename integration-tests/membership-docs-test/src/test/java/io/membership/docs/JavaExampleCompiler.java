@@ -112,7 +112,7 @@ final class JavaExampleCompiler {
 	}
 
 	private JavacTask task(Source source, DiagnosticCollector<JavaFileObject> found) {
-		List<String> options = List.of("-proc:none", "--release", "17", "-Xlint:deprecation,removal,unchecked");
+		List<String> options = List.of("-proc:none", "--release", "25", "-Xlint:deprecation,removal,unchecked");
 		return (JavacTask) this.compiler.getTask(null, this.files, found, options, null, List.of(source));
 	}
 

@@ -10,7 +10,7 @@ public final class LibraryBuild {
 	public static final String VERSION = "${project.version}";
 
 	/** The abbreviated Git commit, or "unknown" for a build without Git. */
-	public static final String COMMIT = "${build.commit}";
+	public static final String COMMIT = "${Build-Commit}";
 
 	private LibraryBuild() {
 	}
