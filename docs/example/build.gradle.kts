@@ -1,6 +1,10 @@
 plugins {
 	java
-	id("org.springframework.boot") version "4.2.0"
+	id("org.springframework.boot") version "4.2.1"
+}
+
+java {
+	toolchain.languageVersion = JavaLanguageVersion.of(25)
 }
 
 repositories {
@@ -12,8 +16,8 @@ repositories {
 }
 
 dependencies {
-	implementation(platform("org.springframework.boot:spring-boot-dependencies:4.2.0"))
-	implementation(platform("org.springframework.cloud:spring-cloud-dependencies:2026.0.0"))
+	implementation(platform("org.springframework.boot:spring-boot-dependencies:4.2.1"))
+	implementation(platform("org.springframework.cloud:spring-cloud-dependencies:2026.0.1"))
 	implementation(platform("io.membership:membership-bom:0.1.0-SNAPSHOT"))
 
 	// The only dependency that a cluster needs

@@ -23,9 +23,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,10 +38,9 @@ class UdpSocketTests {
 
 	@Test
 	@EnabledOnOs(value = OS.LINUX, disabledReason = "Needs /proc and a Unix shell")
-	@EnabledForJreRange(max = JRE.JAVA_21, disabledReason = "Commands of a newer JVM inherit no port")
 	@Tag("slow")
-	void portInheritedByAJvmCommandIsReportedWithAdvice() throws Exception {
-		withOrphanedCommand((port, command) -> assertThatIOException()
+	void portInheritedFromAJvmWithoutNativeAccessIsReportedWithAdvice() throws Exception {
+		withOrphanedCommand("--illegal-native-access=deny", (port, command) -> assertThatIOException()
 			.isThrownBy(() -> UdpSocket.bindFirstFree(InetAddress.getLoopbackAddress(), port, 1))
 			.withMessageContainingAll("by process " + command.pid(), "-XX:OnOutOfMemoryError",
 					"Stop the process. See docs/troubleshooting.md#a-crashed-member-is-not-detected-and-its-port-stays-in-use in the membership manual."));
@@ -72,16 +69,14 @@ class UdpSocketTests {
 
 	@Test
 	@EnabledOnOs(value = OS.LINUX, disabledReason = "Needs /proc and a Unix shell")
-	@EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "Needs the foreign function API")
 	@Tag("slow")
-	void commandOfANewerJvmInheritsNoPort() throws Exception {
-		withOrphanedCommand((port, command) -> assertThatNoException()
+	void jvmCommandInheritsNoPort() throws Exception {
+		withOrphanedCommand("--illegal-native-access=warn", (port, _) -> assertThatNoException()
 			.isThrownBy(() -> UdpSocket.bind(InetAddress.getLoopbackAddress(), port).close()));
 	}
 
 	@Test
 	@EnabledOnOs(value = OS.LINUX, disabledReason = "Needs /proc and a Unix shell")
-	@EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "Needs the foreign function API")
 	@Tag("slow")
 	void allPortsAreMarkedCloseOnExecInTheBackground() throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -100,10 +95,10 @@ class UdpSocketTests {
 	 * {@code -XX:OnOutOfMemoryError} option starts the child process. This method then
 	 * kills the JVM, and passes the port and the child process to the action.
 	 */
-	private static void withOrphanedCommand(BiConsumer<Integer, ProcessHandle> action) throws Exception {
+	private static void withOrphanedCommand(String jvmOption, BiConsumer<Integer, ProcessHandle> action) throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (ChildProcess jvm = JavaCommand.of(OutOfMemoryMain.class)
-			.withOptions("-XX:OnOutOfMemoryError=echo held $$ && exec sleep 60 >/dev/null 2>&1")
+			.withOptions(jvmOption, "-XX:OnOutOfMemoryError=echo held $$ && exec sleep 60 >/dev/null 2>&1")
 			.start((line) -> {
 				if (line.startsWith("port ") || line.startsWith("held ")) {
 					lines.add(line.substring(5));

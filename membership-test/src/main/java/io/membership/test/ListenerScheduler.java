@@ -170,15 +170,14 @@ final class ListenerScheduler {
 		}
 
 		/** Returns whether the call waits for a lock that the current thread holds. */
-		@SuppressWarnings("deprecation") // Thread.threadId() needs Java 19
 		boolean isBlockedByCurrentThread() {
 			Thread listener = this.thread;
 			if (listener == null || listener.getState() == Thread.State.RUNNABLE) {
 				return false;
 			}
-			ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(listener.getId());
+			ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(listener.threadId());
 			// The current thread holds the scheduler's monitor only until it waits
-			return info != null && info.getLockOwnerId() == Thread.currentThread().getId()
+			return info != null && info.getLockOwnerId() == Thread.currentThread().threadId()
 					&& !info.getLockInfo().getClassName().equals(ListenerScheduler.class.getName());
 		}
 

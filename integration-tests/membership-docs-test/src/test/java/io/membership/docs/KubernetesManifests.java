@@ -5,10 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
@@ -16,6 +12,12 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Parses Kubernetes manifests into the Fabric8 model classes and rejects unknown fields.
@@ -25,9 +27,10 @@ final class KubernetesManifests {
 	private static final List<Class<? extends HasMetadata>> KINDS = List.of(ConfigMap.class, Deployment.class,
 			NetworkPolicy.class, Service.class, StatefulSet.class);
 
-	private static final ObjectMapper STRICT = new ObjectMapper()
+	private static final JsonMapper STRICT = JsonMapper.builder()
 		.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-		.setAnnotationIntrospector(new WithoutAnySetter());
+		.annotationIntrospector(new WithoutAnySetter())
+		.build();
 
 	private KubernetesManifests() {
 	}
@@ -55,7 +58,7 @@ final class KubernetesManifests {
 			read(text);
 			return List.of();
 		}
-		catch (IllegalArgumentException ex) {
+		catch (IllegalArgumentException | JacksonException ex) {
 			return List.of(Objects.toString(ex.getMessage()));
 		}
 	}
@@ -69,7 +72,7 @@ final class KubernetesManifests {
 		private static final long serialVersionUID = 1;
 
 		@Override
-		public Boolean hasAnySetter(Annotated annotated) {
+		public Boolean hasAnySetter(MapperConfig<?> config, Annotated annotated) {
 			return false;
 		}
 

@@ -112,8 +112,7 @@ final class PomChecker {
 	}
 
 	private static String resolved(String version) {
-		// Examples use the Spring Boot version of the build, not the oldest supported one
-		String name = version.replaceAll("[${}]", "").replace("spring-boot.imported-version", "spring-boot.version");
+		String name = version.replaceAll("[${}]", "");
 		return version.startsWith("${") ? root().getProperties().getProperty(name) : version;
 	}
 

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,16 +50,16 @@ class PrometheusOperatorTests {
 	@Test
 	void podMonitorScrapesThePodsOfTheManifests() {
 		Object monitor = new Yaml().load(DocumentationFiles.read(MONITORING.resolve("podmonitor.yaml")));
-		JsonNode spec = new ObjectMapper().valueToTree(monitor).path("spec");
+		JsonNode spec = JsonMapper.shared().valueToTree(monitor).path("spec");
 		PodTemplateSpec pod = ((Deployment) KubernetesManifests
 			.read(DocumentationFiles.read(DocumentationFiles.ROOT.resolve("docs/kubernetes/base/deployment.yaml")))
 			.get(0)).getSpec().getTemplate();
 		Map<String, String> labels = pod.getMetadata().getLabels();
-		assertThat(labels).containsKey(spec.path("jobLabel").asText());
+		assertThat(labels).containsKey(spec.path("jobLabel").asString());
 		assertThat(spec.at("/selector/matchLabels").properties()).isNotEmpty()
-			.allMatch((label) -> label.getValue().asText().equals(labels.get(label.getKey())));
+			.allMatch((label) -> label.getValue().asString().equals(labels.get(label.getKey())));
 		assertThat(pod.getSpec().getContainers().get(0).getPorts()).extracting(ContainerPort::getName)
-			.contains(spec.at("/podMetricsEndpoints/0/port").asText());
+			.contains(spec.at("/podMetricsEndpoints/0/port").asString());
 	}
 
 }

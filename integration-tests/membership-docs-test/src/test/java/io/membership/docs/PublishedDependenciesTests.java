@@ -2,7 +2,6 @@ package io.membership.docs;
 
 import java.io.StringReader;
 import java.util.List;
-import java.util.Properties;
 
 import org.apache.maven.model.Dependency;
 import org.apache.maven.model.Model;
@@ -22,15 +21,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PublishedDependenciesTests {
 
 	@Test
-	void parentImportsTheOldestSupportedSpringBoot() {
-		Model root = PomChecker.root();
-		Dependency first = root.getDependencyManagement().getDependencies().get(0);
-		Properties properties = root.getProperties();
+	void parentImportsTheSpringBootOfTheBuild() {
+		Dependency first = PomChecker.root().getDependencyManagement().getDependencies().getFirst();
 
 		assertThat(first.getArtifactId()).isEqualTo("spring-boot-dependencies");
-		assertThat(first.getVersion()).isEqualTo("${spring-boot.imported-version}");
-		assertThat(properties).containsEntry("spring-boot.imported-version", "${spring-boot.oldest-version}")
-			.containsEntry("spring-boot.oldest-version", "4.0.0");
+		assertThat(first.getVersion()).isEqualTo("${spring-boot.version}");
 	}
 
 	@Test
@@ -57,6 +52,13 @@ class PublishedDependenciesTests {
 			.containsExactlyInAnyOrderElementsOf(required(module).stream()
 				.map((dependency) -> dependency.getGroupId() + ":" + dependency.getArtifactId())
 				.toList());
+	}
+
+	@ParameterizedTest
+	@MethodSource("librariesWithGradleMetadata")
+	void gradleMetadataRequiresTheJavaVersionOfTheBuild(String module) {
+		assertThat(gradleLibrary(module).at("/attributes/org.gradle.jvm.version").asString())
+			.isEqualTo(PomChecker.root().getProperties().getProperty("maven.compiler.release"));
 	}
 
 	@ParameterizedTest
@@ -93,8 +95,11 @@ class PublishedDependenciesTests {
 	}
 
 	private static List<JsonNode> gradleDependencies(String module) {
-		JsonNode metadata = JsonMapper.shared().readTree(read(module + "/src/main/gradle/module.json"));
-		return metadata.at("/variants/0/dependencies").valueStream().toList();
+		return gradleLibrary(module).get("dependencies").valueStream().toList();
+	}
+
+	private static JsonNode gradleLibrary(String module) {
+		return JsonMapper.shared().readTree(read(module + "/src/main/gradle/module.json")).at("/variants/0");
 	}
 
 	private static Model pom(String module) throws Exception {

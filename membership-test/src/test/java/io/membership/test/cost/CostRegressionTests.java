@@ -44,9 +44,6 @@ class CostRegressionTests {
 	private static final List<String> DETERMINISTIC_JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
 			"-Xmx256m");
 
-	/** The cipher of JDK 25 allocates less than that of JDK 17. */
-	private static final String IDLE_ENCRYPTED_ON_JDK_25 = "2.00 160.4 10996";
-
 	private static final Map<CostWorkload, ResourceCost> COSTS = new EnumMap<>(CostWorkload.class);
 
 	@BeforeAll
@@ -66,11 +63,10 @@ class CostRegressionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "IDLE, 2.00 72.4 3100", "IDLE_ENCRYPTED, 2.00 160.4 13371",
+	@CsvSource({ "IDLE, 2.00 72.4 3100", "IDLE_ENCRYPTED, 2.00 160.4 10996",
 			"IDLE_WITHOUT_EXTENSIONS, 2.20 1403.8 16375", "BUSY, 8.81 581.8 19535", "GATHERING, 5.43 563.1 17650" })
 	void costPerMemberMatchesTheRecordedValues(CostWorkload workload, String recorded) {
-		boolean hasNewCipher = workload == CostWorkload.IDLE_ENCRYPTED && Runtime.version().feature() >= 25;
-		ResourceCost before = ResourceCost.parse(hasNewCipher ? IDLE_ENCRYPTED_ON_JDK_25 : recorded);
+		ResourceCost before = ResourceCost.parse(recorded);
 		ResourceCost now = COSTS.get(workload);
 		String figures = "packets, bytes sent and bytes allocated: recorded " + before + ", measured " + now;
 		assertThat(now.packets()).as(figures).isCloseTo(before.packets(), TRAFFIC_TOLERANCE);

@@ -48,7 +48,7 @@ abstract class TimeLimitContract extends DatabaseContract {
 		CompletableFuture<@Nullable Throwable> failure = new CompletableFuture<>();
 		// On a virtual thread, the interrupt closes the socket
 		SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor();
-		threads.setVirtualThreads(Runtime.version().feature() >= 21);
+		threads.setVirtualThreads(true);
 		threads.execute(() -> failure.complete(catchThrowable(() -> limited.triggerUntil(locked::isDone))));
 		try {
 			eventually().until(locked::isDone);

@@ -16,8 +16,6 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quartz.Job;
@@ -65,7 +63,6 @@ class WorkAtShutdownTests {
 	@ParameterizedTest
 	@MethodSource("sources")
 	@Tag("slow")
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void workOnVirtualThreadsLosesNothing(Class<?> source) {
 		closeDuringWork(source, "spring.threads.virtual.enabled=true");
 	}
@@ -191,7 +188,7 @@ class WorkAtShutdownTests {
 
 	}
 
-	/** Waits for its tasks, as {@code ExecutorService.close()} does since Java 19. */
+	/** Waits for its tasks, as {@code ExecutorService.close()} does. */
 	static class DrainingExecutor extends ScheduledThreadPoolExecutor {
 
 		DrainingExecutor() {

@@ -27,7 +27,8 @@ public final class Scheduler {
 	/** The real time for which one thread may keep its turn. */
 	private static final long STALL_SECONDS = 60;
 
-	private static final ThreadFactory THREADS = threadFactory();
+	/** Virtual threads hand over without the operating system, which is much faster. */
+	private static final ThreadFactory THREADS = Thread.ofVirtual().factory();
 
 	private static volatile @Nullable Task running;
 
@@ -48,21 +49,6 @@ public final class Scheduler {
 	private long nanos;
 
 	private long stepsWithoutTime;
-
-	/** Virtual threads hand over without the operating system, which is much faster. */
-	private static ThreadFactory threadFactory() {
-		if (Runtime.version().feature() < 24) {
-			return Thread::new;
-		}
-		try {
-			return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
-				.getMethod("factory")
-				.invoke(Thread.class.getMethod("ofVirtual").invoke(null));
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new IllegalStateException(ex);
-		}
-	}
 
 	/** Returns the calling task, and unwinds it if its process has been killed. */
 	static Task current() {

@@ -472,8 +472,7 @@ class MembershipClusterEventAutoConfigurationTests {
 			}
 
 		}
-		// On newer JDKs, Spring also scans local records, and this record would fail
-		// every startup
+		// Spring also scans local records, and this record would fail every startup
 		@Profile("never")
 		@ClusterEvent("membership.x")
 		record Reserved() {

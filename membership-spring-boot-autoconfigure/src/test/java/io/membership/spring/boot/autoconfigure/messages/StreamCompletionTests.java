@@ -115,10 +115,6 @@ class StreamCompletionTests {
 		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("ERROR"))
 			.allMatch((line) -> line.contains("Async operation timeout.")
 					|| (hasTimedOut && line.contains("servlet [httpHandlerServlet]")));
-		if (Runtime.version().feature() == 17) {
-			// With the HTTP client of this JDK, Tomcat closes the stream
-			assertThat(output).doesNotContain("ERROR");
-		}
 	}
 
 	@Test

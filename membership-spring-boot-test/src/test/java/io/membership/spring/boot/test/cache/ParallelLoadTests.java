@@ -55,9 +55,8 @@ class ParallelLoadTests {
 				Named.of("no cache", new NoOpCacheManager()));
 	}
 
-	@SuppressWarnings("deprecation") // Java 17 has no replacement for getId()
 	private static long waitCount() {
-		return ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().getId()).getWaitedCount();
+		return ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().threadId()).getWaitedCount();
 	}
 
 }

@@ -35,7 +35,10 @@ public final class PoolAdapters {
 			new Handle(new Call("io.agroal.pool.wrapper.ConnectionWrapper", "getHandler"),
 					new Call("io.agroal.pool.ConnectionHandler", "setFlushOnly")));
 
-	/** Tomcat 11.0.14 does not yet check whether a returned connection is closed. */
+	/**
+	 * Tomcat 11.0.14, of Spring Boot 4.0.0, does not check whether a returned connection
+	 * is closed. Tomcat 11.0.30 does, and no longer unwraps a connection to this type.
+	 */
 	private static final Call TOMCAT_DISCARD = new Call("org.apache.tomcat.jdbc.pool.PooledConnection", "setDiscarded",
 			List.of("boolean"));
 

@@ -16,7 +16,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.zaxxer.hikari.HikariDataSource;
-import org.apache.tomcat.jdbc.pool.PooledConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,15 +105,16 @@ abstract class PoolEvictionContract {
 		assertThat(session(pool)).isNotEqualTo(aborted);
 	}
 
-	/** Older versions would put the closed connection back into the pool. */
-	@Test
-	void tomcatIsToldToDiscardAnAbortedConnection() throws Exception {
-		DataSource pool = open(CommonPool.TOMCAT, abortingDriver());
-		try (Connection connection = pool.getConnection()) {
-			PooledConnection entry = connection.unwrap(PooledConnection.class);
-			PoolEviction.abort(pool, connection);
-			assertThat(entry.isDiscarded()).isTrue();
-		}
+	/** The borrower uses the connection no more, so the pool sees no failure. */
+	@ParameterizedTest
+	@EnumSource
+	void abortedConnectionIsNeverHandedOutAgain(CommonPool type) throws Exception {
+		DataSource pool = open(type, abortingDriver());
+		Connection connection = pool.getConnection();
+		long aborted = session(connection);
+		PoolEviction.abort(pool, connection);
+		JdbcUtils.closeConnection(connection);
+		assertThat(session(pool)).isNotEqualTo(aborted);
 	}
 
 	@Test
