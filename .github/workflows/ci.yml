@@ -15,26 +15,21 @@ concurrency:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        step: [lint, default, slow, races, jdk25, faults]
+        step: [lint, default, slow, races, faults]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: ./.github/actions/set-up-tools
         with:
-          distribution: temurin
-          # The last version is the default
-          java-version: |
-            25
-            17
-          cache: maven
+          node: ${{ matrix.step == 'lint' }}
       # .ci/programs installs MySQL with micromamba
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: matrix.step == 'slow'
         with:
           init-shell: none
@@ -44,14 +39,14 @@ jobs:
         env:
           STEP: ${{ matrix.step }}
         run: >-
-          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64"
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME"
           "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run "$STEP"
       - name: Restore file ownership for the cache and the reports
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" "$HOME/.m2" .
       - name: Upload test reports
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.step }}
           path: "**/target/*-reports/"
@@ -65,75 +60,65 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [windows-2025, macos-15]
+        os: [windows-2025, macos-26]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/set-up-tools
       - name: Run the README's test command
         run: mvn -B -ntp verify
       - name: Upload test reports
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-reports-${{ matrix.os }}
           path: "**/target/*-reports/"
 
   # The other versions that docs/platforms.md names
   matrix:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { java: 17, steps: boot41 }
-          - { java: 17, steps: boot40 }
-          - { java: 25, steps: jdk25 }
-          - { java: 17, steps: consumers release }
+        steps: [boot41, boot40, consumers release]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: ./.github/actions/set-up-tools
+      - uses: gradle/actions/setup-gradle@v6
+        if: contains(matrix.steps, 'consumers')
         with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
+          gradle-version: current
+          # Gradle runs as root, so it would not use a cache in the runner's home directory
+          cache-disabled: true
       # The script needs root to install the programs of the slow tests
       - name: Run ${{ matrix.steps }}
         env:
           STEPS: ${{ matrix.steps }}
         run: >-
-          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME" "MAVEN_REPOSITORY=$HOME/.m2/repository"
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_REPOSITORY=$HOME/.m2/repository"
           "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/matrix "$STEPS"
       - name: Restore file ownership for the cache
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" "$HOME/.m2" .
 
   site:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: ./.github/actions/set-up-tools
+      - uses: actions/setup-python@v7
         with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - uses: actions/setup-python@v5
-        with:
-          python-version: "3.12"
+          python-version: "3.15"
       - name: Build the site
-        run: pip install mkdocs==1.6.1 mkdocs-material==9.7.6 && .ci/site
-      - uses: actions/upload-artifact@v4
+        run: pip install mkdocs==1.6.1 mkdocs-material==9.7.7 && .ci/site
+      - uses: actions/upload-artifact@v7
         with:
           name: site
           path: target/site

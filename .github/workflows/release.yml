@@ -17,21 +17,25 @@ jobs:
 
   release:
     needs: [ci, exhaustive]
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: ./.github/actions/set-up-tools
+        with:
+          cache: false
+      - name: Configure the credentials and the signing key
+        uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           server-id: release
-          server-username: RELEASE_USERNAME
-          server-password: RELEASE_PASSWORD
+          server-username-env-var: RELEASE_USERNAME
+          server-password-env-var: RELEASE_PASSWORD
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
-          gpg-passphrase: MAVEN_GPG_PASSPHRASE
+          gpg-passphrase-env-var: MAVEN_GPG_PASSPHRASE
       - name: Run the tests
         run: mvn -B -ntp verify "-Drevision=${GITHUB_REF_NAME#v}"
       - name: Build and deploy the release
@@ -48,7 +52,7 @@ jobs:
           "-DaltDeploymentRepository=release::${RELEASE_URL:-file:$RUNNER_TEMP/repository}"
       - name: Store the unpublished release
         if: vars.RELEASE_URL == ''
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: maven-repository
           path: ${{ runner.temp }}/repository
