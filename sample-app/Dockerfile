@@ -1,5 +1,5 @@
 # Build the jar first: mvn -q -pl sample-app -am -DskipTests package
-FROM eclipse-temurin:21-jre
+FROM eclipse-temurin:25-jre
 COPY target/sample-app.jar /app/sample-app.jar
 USER 10001:10001
 # A container runs one instance.

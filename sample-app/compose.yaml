@@ -40,7 +40,7 @@ services:
       SPRING_PROFILES_ACTIVE: inventory
 
   database:
-    image: postgres:15
+    image: postgres:18
     environment:
       POSTGRES_USER: shop
       POSTGRES_PASSWORD: shop
