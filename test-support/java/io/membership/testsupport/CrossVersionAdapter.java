@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +93,7 @@ public final class CrossVersionAdapter {
 	}
 
 	private static boolean isForeign(Class<?> type, ClassLoader to) {
-		return type.getName().startsWith(PACKAGE_PREFIX) && type.getClassLoader() != to;
+		return type.getName().startsWith(PACKAGE_PREFIX) && !Identity.isSame(type.getClassLoader(), to);
 	}
 
 	private static Stream<Class<?>> interfaces(Class<?> type) {

@@ -51,9 +51,9 @@ final class AskCollector {
 				record(() -> AskCollector.this.failures.put(member, cause));
 			}
 
-			/** A cluster normally has members of other services. */
 			@Override
 			public boolean expects(MessageFailure reason) {
+				// A cluster normally has members of other services
 				return reason == MessageFailure.NO_HANDLER || reason == MessageFailure.CANNOT_RECEIVE;
 			}
 

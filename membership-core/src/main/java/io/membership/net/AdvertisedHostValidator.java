@@ -97,7 +97,7 @@ public final class AdvertisedHostValidator {
 
 	private static void await(CompletableFuture<?> lookup) {
 		CountDownLatch done = new CountDownLatch(1);
-		CompletableFuture<?> unused = lookup.thenRun(done::countDown);
+		CompletableFuture<?> _ = lookup.thenRun(done::countDown);
 		Uninterruptibles.await(LOOKUP_TIMEOUT, (nanos) -> done.await(nanos, TimeUnit.NANOSECONDS));
 	}
 

@@ -39,12 +39,12 @@ final class CompositeObserver implements MembershipObserver {
 
 	@Override
 	public void received(MessageType type) {
-		forEach((observer, argument, unused) -> observer.received(argument), type, 0);
+		forEach((observer, argument, _) -> observer.received(argument), type, 0);
 	}
 
 	@Override
 	public void receivedBytes(int bytes) {
-		forEach((observer, count, unused) -> observer.receivedBytes(count), bytes, 0);
+		forEach((observer, count, _) -> observer.receivedBytes(count), bytes, 0);
 	}
 
 	@Override
@@ -113,7 +113,7 @@ final class CompositeObserver implements MembershipObserver {
 	}
 
 	private void forEach(Consumer<MembershipObserver> call) {
-		forEach((observer, argument, unused) -> argument.accept(observer), call, 0);
+		forEach((observer, argument, _) -> argument.accept(observer), call, 0);
 	}
 
 	/**

@@ -58,40 +58,24 @@ final class MessagePackValueWriter {
 
 	private void write(@Nullable Object value, Path path) {
 		reserve(1, path);
-		if (value == null) {
-			this.out.nil();
-		}
-		else if (value instanceof CharSequence text) {
-			reserve(text.length(), path);
-			text(text.toString(), path);
-		}
-		else if (value instanceof Boolean bool) {
-			this.out.bool(bool);
-		}
-		else if (value instanceof Number number) {
-			number(number, path);
-		}
-		else if (value instanceof Map<?, ?> map) {
-			map(map, path);
-		}
-		else if (value instanceof Collection<?> collection) {
-			collection(collection, path);
-		}
-		else if (value instanceof UUID uuid) {
-			uuid(uuid, path);
-		}
-		else if (value instanceof Binary binary) {
-			binary(binary, path);
-		}
-		else if (value instanceof byte[] bytes) {
-			reserve(bytes.length, path);
-			this.out.binary(bytes);
-		}
-		else if (value instanceof RawMessagePackValue raw) {
-			raw.writeTo(this.out);
-		}
-		else {
-			throw path.invalid("is of type " + value.getClass().getName() + ", which cannot be sent");
+		switch (value) {
+			case null -> this.out.nil();
+			case CharSequence text -> {
+				reserve(text.length(), path);
+				text(text.toString(), path);
+			}
+			case Boolean bool -> this.out.bool(bool);
+			case Number number -> number(number, path);
+			case Map<?, ?> map -> map(map, path);
+			case Collection<?> collection -> collection(collection, path);
+			case UUID uuid -> uuid(uuid, path);
+			case Binary binary -> binary(binary, path);
+			case byte[] bytes -> {
+				reserve(bytes.length, path);
+				this.out.binary(bytes);
+			}
+			case RawMessagePackValue raw -> raw.writeTo(this.out);
+			default -> throw path.invalid("is of type " + value.getClass().getName() + ", which cannot be sent");
 		}
 	}
 
@@ -124,23 +108,13 @@ final class MessagePackValueWriter {
 	}
 
 	private void number(Number number, Path path) {
-		if (number instanceof Long || number instanceof Integer || number instanceof Short || number instanceof Byte) {
-			this.out.integer(number.longValue());
-		}
-		else if (number instanceof Double) {
-			this.out.float64(number.doubleValue());
-		}
-		else if (number instanceof Float) {
-			this.out.float32(number.floatValue());
-		}
-		else if (number instanceof BigInteger integer) {
-			integer(integer, path);
-		}
-		else if (number instanceof BigDecimal decimal) {
-			decimal(decimal, path);
-		}
-		else {
-			throw path.invalid("is of type " + number.getClass().getName() + ", which cannot be sent");
+		switch (number) {
+			case Long _, Integer _, Short _, Byte _ -> this.out.integer(number.longValue());
+			case Double _ -> this.out.float64(number.doubleValue());
+			case Float _ -> this.out.float32(number.floatValue());
+			case BigInteger integer -> integer(integer, path);
+			case BigDecimal decimal -> decimal(decimal, path);
+			default -> throw path.invalid("is of type " + number.getClass().getName() + ", which cannot be sent");
 		}
 	}
 

@@ -126,7 +126,7 @@ final class FaultTestNodeProcess {
 	}
 
 	private void probe(MemberUri uri) {
-		CompletableFuture<Void> unused = this.node.probeUri(uri)
+		CompletableFuture<Void> _ = this.node.probeUri(uri)
 			.thenAccept((result) -> ParentProcessIo.write(PROBE + " " + result.getClass().getSimpleName()));
 	}
 

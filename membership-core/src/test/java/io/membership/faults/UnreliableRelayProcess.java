@@ -63,7 +63,7 @@ final class UnreliableRelayProcess {
 				byte[] content = Arrays.copyOf(buffer, packet.getLength());
 				int copies = (this.random.nextInt(100) < this.duplicatePercent) ? 2 : 1;
 				for (int i = 0; i < copies; i++) {
-					ScheduledFuture<?> unused = this.scheduler.schedule(() -> send(socket, content, to),
+					ScheduledFuture<?> _ = this.scheduler.schedule(() -> send(socket, content, to),
 							this.random.nextInt(this.maxDelayMillis + 1), TimeUnit.MILLISECONDS);
 				}
 			}

@@ -95,7 +95,8 @@ class UdpSocketTests {
 	 * {@code -XX:OnOutOfMemoryError} option starts the child process. This method then
 	 * kills the JVM, and passes the port and the child process to the action.
 	 */
-	private static void withOrphanedCommand(String jvmOption, BiConsumer<Integer, ProcessHandle> action) throws Exception {
+	private static void withOrphanedCommand(String jvmOption, BiConsumer<Integer, ProcessHandle> action)
+			throws Exception {
 		BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 		try (ChildProcess jvm = JavaCommand.of(OutOfMemoryMain.class)
 			.withOptions(jvmOption, "-XX:OnOutOfMemoryError=echo held $$ && exec sleep 60 >/dev/null 2>&1")

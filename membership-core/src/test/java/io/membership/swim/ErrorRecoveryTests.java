@@ -105,6 +105,11 @@ class ErrorRecoveryTests {
 
 	@Test
 	void deadMembersAreReaped() {
+		reapTwoMembersDuringErrors();
+		assertThat(this.protocol.state().tombstones()).isEqualTo(2);
+	}
+
+	private void reapTwoMembersDuringErrors() {
 		reportDead(uri(5));
 		run(Duration.ofMinutes(5));
 		reportDead(LOST);
@@ -112,12 +117,11 @@ class ErrorRecoveryTests {
 		runWithErrors(Duration.ofMinutes(3));
 		assertThat(this.protocol.state().tombstones()).isZero();
 		run(Duration.ofMinutes(5));
-		assertThat(this.protocol.state().tombstones()).isEqualTo(2);
 	}
 
 	@Test
 	void reapedMembersReportedAliveAreProbed() {
-		deadMembersAreReaped();
+		reapTwoMembersDuringErrors();
 		receive(rumor(LOST, MemberStatus.ALIVE, 1));
 		runWithErrors(Duration.ofSeconds(1));
 		receive(rumor(LOST, MemberStatus.ALIVE, 1));

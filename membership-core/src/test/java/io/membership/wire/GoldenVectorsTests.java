@@ -122,20 +122,12 @@ class GoldenVectorsTests {
 		Message message = decoded.message();
 		assertThat(message.sender()).hasToString(json.get(0).asString());
 		assertThat(message.type()).hasToString(json.get(1).asString());
-		if (message instanceof Message.Ping ping) {
-			assertData(ping.data(), json.get(2));
-		}
-		else if (message instanceof Message.Ack ack) {
-			assertData(ack.data(), json.get(2));
-		}
-		else if (message instanceof Message.SyncRequest request) {
-			assertRumors(request.entries(), json.get(2), false);
-		}
-		else if (message instanceof Message.SyncAck ack) {
-			assertRumors(ack.entries(), json.get(2), false);
-		}
-		else {
-			assertThat(json.get(2).isNull()).isTrue();
+		switch (message) {
+			case Message.Ping ping -> assertData(ping.data(), json.get(2));
+			case Message.Ack ack -> assertData(ack.data(), json.get(2));
+			case Message.SyncRequest request -> assertRumors(request.entries(), json.get(2), false);
+			case Message.SyncAck ack -> assertRumors(ack.entries(), json.get(2), false);
+			default -> assertThat(json.get(2).isNull()).isTrue();
 		}
 		assertThat(decoded.skipped()).isEqualTo(countInvalidRumors(json));
 		assertRumors(message.rumors(), json.get(3), true);

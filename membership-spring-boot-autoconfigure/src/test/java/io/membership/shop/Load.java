@@ -33,8 +33,8 @@ public final class Load implements AutoCloseable {
 	public Load(int callsPerSecond, IntConsumer call, Consumer<Entry> ledger) {
 		this.call = call;
 		this.ledger = ledger;
-		Future<?> unused = this.clock.scheduleAtFixedRate(this::beginCall, 0,
-				TimeUnit.SECONDS.toNanos(1) / callsPerSecond, TimeUnit.NANOSECONDS);
+		Future<?> _ = this.clock.scheduleAtFixedRate(this::beginCall, 0, TimeUnit.SECONDS.toNanos(1) / callsPerSecond,
+				TimeUnit.NANOSECONDS);
 	}
 
 	private void beginCall() {

@@ -254,7 +254,7 @@ record NodeFaultScenario(long seed, int size, List<FaultScenarioSetting> setting
 
 	private Set<MembershipExtension> extensions(int number) {
 		if (has(FaultScenarioSetting.HALF) && number % 2 == 1) {
-			return Set.of();
+			return EnumSet.noneOf(MembershipExtension.class);
 		}
 		Set<MembershipExtension> extensions = EnumSet.allOf(MembershipExtension.class);
 		if (has(FaultScenarioSetting.SOME)) {

@@ -97,7 +97,7 @@ class ConcurrentCallTests {
 		CompletableFuture<?> all = CompletableFuture.allOf(repeat(1, (random) -> callAny(node, peer, random)),
 				repeat(2, (random) -> callAny(node, peer, random)), repeat(3, (random) -> {
 					// Another thread may have started the node
-					RuntimeException unused = catchRuntimeException(node::start);
+					RuntimeException _ = catchRuntimeException(node::start);
 					peer.messages().publish(TOPIC, new byte[1]);
 					passTime.run();
 					List.<Runnable>of(node::leave, node::crash, node::close).get(random.nextInt(3)).run();

@@ -163,7 +163,7 @@ class FullMemberListRecoveryTests {
 	}
 
 	/** Whether all members or every second member uses extensions. */
-	private enum Extensions {
+	enum Extensions {
 
 		ALL, ALTERNATELY;
 

@@ -137,7 +137,7 @@ class FullMemberListTests {
 	}
 
 	/** Whether all members or every second member uses extensions. */
-	private enum Extensions {
+	enum Extensions {
 
 		ALL, ALTERNATELY;
 

@@ -41,7 +41,7 @@ class ReapingScenarioTests {
 	private static final int SIZE = 16;
 
 	/** The extensions that the members use. */
-	private enum Extensions {
+	enum Extensions {
 
 		ALL, ONLY_FORGETTING, HALF_REFERENCE;
 

@@ -93,7 +93,7 @@ enum RepeatabilityScenario {
 			first.setPayload("version", 1);
 			first.setPayload("version", 2);
 			nodes.get(1).setPayload("version", 1);
-			CompletableFuture<Void> unused = first.probeUri(nodes.get(1).myself().uri()).thenRun(() -> {
+			CompletableFuture<Void> _ = first.probeUri(nodes.get(1).myself().uri()).thenRun(() -> {
 				pauseAtRandom();
 				first.setPayload("calls", calls.get());
 			});

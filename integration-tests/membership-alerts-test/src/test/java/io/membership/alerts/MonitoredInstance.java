@@ -113,7 +113,7 @@ final class MonitoredInstance {
 		this.context.publishEvent(new OrderPlaced("order " + number));
 		this.context.getBean(CacheManager.class).getCache(CACHE).evict(number);
 		node().messages().publishToOthers(TOPIC, new byte[1]);
-		Future<?> unused = node().messages().ask("stock", new byte[1], Duration.ofSeconds(10));
+		Future<?> _ = node().messages().ask("stock", new byte[1], Duration.ofSeconds(10));
 	}
 
 	String labels() {

@@ -130,7 +130,7 @@ record Situation(String name, @Nullable String alert, Consumer<MonitoredCluster>
 				}), failure("flood", "Flood", (cluster) -> {
 					cluster.misconfigure("c", "membership.max-datagrams-per-source=100");
 					cluster.every(1, (i) -> IntStream.range(0, 500).forEach((ping) -> {
-						Future<?> unused = cluster.get("a").node().probeUri("c:3301");
+						Future<?> _ = cluster.get("a").node().probeUri("c:3301");
 					}));
 				}));
 	}
@@ -175,7 +175,7 @@ record Situation(String name, @Nullable String alert, Consumer<MonitoredCluster>
 								(i) -> cluster.get("a").node().publish("order-placed", List.of(1)))),
 				failure("request without a handler", "DeliveryFails/message-no-handler",
 						(cluster) -> cluster.every(1, (i) -> {
-							Future<?> unused = cluster.get("a")
+							Future<?> _ = cluster.get("a")
 								.node()
 								.messages()
 								.request(MemberUri.parse("b:3301"), "typo", new byte[1], Duration.ofSeconds(5));

@@ -182,7 +182,7 @@ class LoadBalancingClientsTests {
 	private MemberUri handlingInstance(Runnable call) {
 		this.called = null;
 		for (int i = 0; i < 4 && this.called == null; i++) {
-			Throwable unused = catchThrowable(call::run);
+			Throwable _ = catchThrowable(call::run);
 		}
 		return Objects.requireNonNull(this.called, "No instance was reached");
 	}

@@ -19,29 +19,6 @@ import static org.awaitility.Awaitility.await;
  */
 final class NginxProcess implements AutoCloseable {
 
-	private static final String CONFIGURATION = """
-			daemon off;
-			master_process off;
-			pid %1$s/nginx.pid;
-			error_log %1$s/error.log;
-			events { }
-			http {
-				access_log off;
-				client_body_temp_path %1$s/body;
-				proxy_temp_path %1$s/proxy;
-				fastcgi_temp_path %1$s/fastcgi;
-				uwsgi_temp_path %1$s/uwsgi;
-				scgi_temp_path %1$s/scgi;
-				server {
-					listen 127.0.0.1:%2$d;
-					location /ops/ {
-						proxy_pass http://127.0.0.1:%3$d/;
-						proxy_set_header X-Forwarded-Prefix /ops;
-					}
-				}
-			}
-			""";
-
 	private final Process process;
 
 	private final int port;
@@ -55,7 +32,7 @@ final class NginxProcess implements AutoCloseable {
 	static NginxProcess start(Path folder, String applicationPort) throws IOException {
 		int port = ServerPorts.free();
 		Path configuration = folder.resolve("nginx.conf");
-		Files.writeString(configuration, CONFIGURATION.formatted(folder, port, Integer.parseInt(applicationPort)));
+		Files.writeString(configuration, configuration(folder, port, Integer.parseInt(applicationPort)));
 		Path output = folder.resolve("output.log");
 		Process process = new ProcessBuilder(Programs.require("nginx").toString(), "-p", folder.toString(), "-c",
 				configuration.toString())
@@ -68,6 +45,31 @@ final class NginxProcess implements AutoCloseable {
 			return nginx.acceptsConnections();
 		});
 		return nginx;
+	}
+
+	private static String configuration(Path folder, int port, int applicationPort) {
+		return """
+				daemon off;
+				master_process off;
+				pid %1$s/nginx.pid;
+				error_log %1$s/error.log;
+				events { }
+				http {
+					access_log off;
+					client_body_temp_path %1$s/body;
+					proxy_temp_path %1$s/proxy;
+					fastcgi_temp_path %1$s/fastcgi;
+					uwsgi_temp_path %1$s/uwsgi;
+					scgi_temp_path %1$s/scgi;
+					server {
+						listen 127.0.0.1:%2$d;
+						location /ops/ {
+							proxy_pass http://127.0.0.1:%3$d/;
+							proxy_set_header X-Forwarded-Prefix /ops;
+						}
+					}
+				}
+				""".formatted(folder, port, applicationPort);
 	}
 
 	private static String read(Path file) {

@@ -187,7 +187,7 @@ class SickInstanceClientsTests {
 
 	private static void assertOutliersAreEjected(ApplicationContext caller, BiConsumer<String, String> call) {
 		await().pollInterval(Duration.ofMillis(1)).until(() -> {
-			Throwable unused = catchThrowable(() -> call.accept(WATCHED, "anyone"));
+			Throwable _ = catchThrowable(() -> call.accept(WATCHED, "anyone"));
 			return caller.getBean(MeterRegistry.class)
 				.get("membership.loadbalancer.ejected")
 				.tag("service", WATCHED)

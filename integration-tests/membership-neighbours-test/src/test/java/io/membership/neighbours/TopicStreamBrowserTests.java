@@ -42,18 +42,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class TopicStreamBrowserTests {
 
-	/** Defines what the script calls, and shortens its timers to at most 5 s. */
-	private static final String PAGE = """
-			<!doctype html>
-			<script>
-			var shown, reloads = 0;
-			const show = (value) => shown = value, reload = () => reloads++;
-			const realSetTimeout = setTimeout;
-			setTimeout = (task, delay) => realSetTimeout(task, Math.min(delay, 5000));
-			%s
-			</script>
-			""";
-
 	@Test
 	void scriptReconnectsAndReloadsAfterASilentStreamAndAnHttpError(@TempDir Path profile) {
 		ChromeDriver browser = HeadlessChromium.start(profile);
@@ -73,6 +61,20 @@ class TopicStreamBrowserTests {
 		finally {
 			browser.quit();
 		}
+	}
+
+	/** Defines what the script calls, and shortens its timers to at most 5 s. */
+	private static String pageWith(String script) {
+		return """
+				<!doctype html>
+				<script>
+				var shown, reloads = 0;
+				const show = (value) => shown = value, reload = () => reloads++;
+				const realSetTimeout = setTimeout;
+				setTimeout = (task, delay) => realSetTimeout(task, Math.min(delay, 5000));
+				%s
+				</script>
+				""".formatted(script);
 	}
 
 	@RestController
@@ -95,7 +97,7 @@ class TopicStreamBrowserTests {
 				.filter((block) -> block.contains("new EventSource("))
 				.findFirst()
 				.orElseThrow();
-			return PAGE.formatted(script);
+			return pageWith(script);
 		}
 
 		@GetMapping("/prices")

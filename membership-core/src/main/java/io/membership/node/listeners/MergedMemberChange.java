@@ -126,7 +126,7 @@ final class MergedMemberChange {
 		if (events.isEmpty() && (after.incarnation() != this.before.incarnation() || evidence.restarted())) {
 			events.add(new MemberIncarnationChangedEvent(after, this.before.incarnation(), evidence));
 		}
-		return events;
+		return List.copyOf(events);
 	}
 
 	/**

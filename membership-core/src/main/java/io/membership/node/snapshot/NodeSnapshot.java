@@ -54,7 +54,7 @@ public record NodeSnapshot(MemberUri self, long incarnation, Set<MemberUri> memb
 			.filter((member) -> !member.uri().equals(self.uri()) && member.status() != MemberStatus.LEFT)
 			.toList();
 		Set<MemberUri> members = others.stream()
-			.sorted(Comparator.comparing(Member::status).thenComparing((member) -> rank(self, member)))
+			.sorted(Comparator.comparing(Member::status).thenComparingInt((member) -> rank(self, member)))
 			.limit(MAX_MEMBERS)
 			.map(Member::uri)
 			.collect(Collectors.toCollection(TreeSet::new));

@@ -336,7 +336,7 @@ public final class TcpConnectionPool {
 					// Defer the callback until pending input has been read. The peer may
 					// have sent a LEAVE just before it closed its port, and this node
 					// should process that LEAVE first.
-					Cancellable unused = TcpConnectionPool.this.timers.apply(Duration.ZERO, packet.onRefused());
+					Cancellable _ = TcpConnectionPool.this.timers.apply(Duration.ZERO, packet.onRefused());
 				}
 			}
 			close(this.to);

@@ -17,6 +17,7 @@ import io.membership.packet.Rumor;
 import io.membership.packet.RumorExtensionFields;
 import io.membership.support.Advice;
 import io.membership.support.Backoff;
+import io.membership.support.Identity;
 import io.membership.support.LogThrottle;
 import io.membership.swim.state.CapabilityNegotiator;
 import io.membership.swim.state.LocalHealth;
@@ -127,7 +128,7 @@ public final class LocalMemberAnnouncer {
 		Rumor self = this.table.self();
 		Payload before = payload();
 		Payload after = before.with(changes);
-		if (after != before) {
+		if (!Identity.isSame(after, before)) {
 			checkFits(after);
 			if (this.table.hasLeft()) {
 				this.unannouncedPayload = after;

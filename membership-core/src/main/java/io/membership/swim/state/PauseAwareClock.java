@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.support.Durations;
+import io.membership.support.Identity;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -344,13 +345,13 @@ public final class PauseAwareClock {
 				if (this.extendable) {
 					measureLateness(this.dueNanos);
 				}
-				if (this.scheduled == fired) {
+				if (Identity.isSame(this.scheduled, fired)) {
 					this.executing = true;
 					due.run();
 				}
 			}
 			catch (Throwable ex) {
-				if (this.scheduled == fired) {
+				if (Identity.isSame(this.scheduled, fired)) {
 					schedule(Durations.longer(this.delay, MIN_RETRY_DELAY), due);
 				}
 				throw ex;
@@ -358,7 +359,7 @@ public final class PauseAwareClock {
 			finally {
 				this.executing = false;
 			}
-			if (this.scheduled == fired) {
+			if (Identity.isSame(this.scheduled, fired)) {
 				cancel();
 			}
 		}

@@ -128,6 +128,10 @@ class DeadMemberReaperTests {
 
 		@Test
 		void noMemberIsReapedWithoutTheExtension() {
+			assertDeadPeerStaysWithoutTheExtension();
+		}
+
+		private void assertDeadPeerStaysWithoutTheExtension() {
 			node().protocol().setOptions(MembershipOptions.REFERENCE.toBuilder().forgetAfter(FORGET_AFTER).build());
 			departPeer(MemberStatus.DEAD, 5);
 			run(FORGET_AFTER.multipliedBy(3));
@@ -136,7 +140,7 @@ class DeadMemberReaperTests {
 
 		@Test
 		void enablingTheExtensionReapsOverdueMembersImmediately() {
-			noMemberIsReapedWithoutTheExtension();
+			assertDeadPeerStaysWithoutTheExtension();
 			node().protocol().setOptions(FORGETTING);
 			assertThat(statusOfPeer()).isNull();
 		}

@@ -70,7 +70,7 @@ abstract class CommitTimeoutContract extends DatabaseContract {
 					() -> transactions.writeAnd(this::takeOver))) {
 				// Ignore failures, because one of Hibernate's connection handling modes
 				// can neither commit nor roll back without JTA
-				Throwable unused = catchThrowable(commit::run);
+				Throwable _ = catchThrowable(commit::run);
 			}
 			assertThat(lease.isValid()).isFalse();
 		});

@@ -104,7 +104,7 @@ public class WorkerApplication {
 	private static void saturate(HikariDataSource pool) {
 		IntStream.range(0, 3 * pool.getMaximumPoolSize()).forEach((i) -> new Thread(() -> {
 			while (!pool.isClosed()) {
-				Throwable unused = catchThrowable(() -> new JdbcTemplate(pool).execute((Connection taken) -> {
+				Throwable _ = catchThrowable(() -> new JdbcTemplate(pool).execute((Connection taken) -> {
 					// Stands for a slow query
 					ExternalCommands.sleep(50);
 					return taken.isValid(1);

@@ -143,7 +143,7 @@ public final class MailApplication implements AutoCloseable {
 	void enableTriggers() {
 		this.triggers.complete(true);
 		for (ConfigurableApplicationContext context : this.contexts.values()) {
-			Future<?> unused = this.users.scheduleWithFixedDelay(TaskUtils.decorateTaskWithErrorHandler(
+			Future<?> _ = this.users.scheduleWithFixedDelay(TaskUtils.decorateTaskWithErrorHandler(
 					context.getBean(MailJobs.class)::byDirectCall, System.out::println, true), 0, 1, TimeUnit.SECONDS);
 		}
 	}
@@ -154,7 +154,7 @@ public final class MailApplication implements AutoCloseable {
 			JdbcTemplate jdbc = new JdbcTemplate(context.getBean(HikariDataSource.class));
 			IntStream.range(0, 160).forEach((i) -> new Thread(() -> {
 				while (!isOver.getAsBoolean()) {
-					Throwable unused = catchThrowable(() -> jdbc.execute((Connection taken) -> isOver.getAsBoolean()
+					Throwable _ = catchThrowable(() -> jdbc.execute((Connection taken) -> isOver.getAsBoolean()
 							|| taken.createStatement().execute("SELECT pg_sleep(1)")));
 				}
 			}).start());

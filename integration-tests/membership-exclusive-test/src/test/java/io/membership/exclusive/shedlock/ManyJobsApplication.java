@@ -25,6 +25,7 @@ import javax.tools.ToolProvider;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.support.Identity;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 
 import org.springframework.aop.support.AopUtils;
@@ -102,7 +103,7 @@ final class ManyJobsApplication implements AutoCloseable {
 		return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { type },
 				(proxy, method, arguments) -> {
 					if (method.getName().equals("equals")) {
-						return proxy == arguments[0];
+						return Identity.isSame(proxy, arguments[0]);
 					}
 					if (method.getName().equals("prepareStatement") && !arguments[0].toString().contains("RENEWED")) {
 						this.statements.incrementAndGet();

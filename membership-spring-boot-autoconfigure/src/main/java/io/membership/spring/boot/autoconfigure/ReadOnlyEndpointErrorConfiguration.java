@@ -58,11 +58,6 @@ final class ReadOnlyEndpointErrorConfiguration {
 	private static final Map<String, List<EndpointId>> ENDPOINTS_BY_METHOD = Map.of("POST",
 			List.of(MEMBERSHIP, EXCLUSIVE), "DELETE", List.of(MEMBERSHIP));
 
-	private static final String RESPONSE = """
-			{"status":405,"error":"Method Not Allowed","message":"The endpoint is read-only. To allow changes, set \
-			management.endpoint.%s.access=unrestricted (within management.endpoints.access.max-permitted), \
-			and protect the endpoint."}""";
-
 	/**
 	 * Returns the error body if the request writes to a read-only endpoint, or {@code
 	 * null} otherwise.
@@ -71,10 +66,17 @@ final class ReadOnlyEndpointErrorConfiguration {
 			String path) {
 		for (EndpointId id : ENDPOINTS_BY_METHOD.getOrDefault(method, List.of())) {
 			if (isReadOnlyAt(provider.getIfUnique(), id, path)) {
-				return RESPONSE.formatted(id);
+				return response(id);
 			}
 		}
 		return null;
+	}
+
+	private static String response(EndpointId id) {
+		return """
+				{"status":405,"error":"Method Not Allowed","message":"The endpoint is read-only. To allow changes, set \
+				management.endpoint.%s.access=unrestricted (within management.endpoints.access.max-permitted), \
+				and protect the endpoint."}""".formatted(id);
 	}
 
 	private static boolean isReadOnlyAt(@Nullable PathMappedEndpoints endpoints, EndpointId id, String path) {

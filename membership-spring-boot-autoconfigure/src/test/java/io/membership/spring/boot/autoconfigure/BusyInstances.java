@@ -125,8 +125,7 @@ final class BusyInstances implements AutoCloseable {
 		Activity replies = add("reply");
 		MemberUri uri = remote.myself().uri();
 		calls.add(() -> {
-			Future<?> unused = local.request(uri, "echo", new byte[1000], Duration.ofSeconds(1))
-				.thenRun(replies::complete);
+			Future<?> _ = local.request(uri, "echo", new byte[1000], Duration.ofSeconds(1)).thenRun(replies::complete);
 		});
 		return calls;
 	}

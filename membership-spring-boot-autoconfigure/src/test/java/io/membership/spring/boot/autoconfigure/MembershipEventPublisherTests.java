@@ -13,6 +13,7 @@ import io.membership.Evidence;
 import io.membership.Member;
 import io.membership.MemberIncarnationChangedEvent;
 import io.membership.MemberPayloadChangedEvent;
+import io.membership.MemberRemovedEvent;
 import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
@@ -305,19 +306,17 @@ class MembershipEventPublisherTests {
 		@Order(10)
 		void on(MembershipEvent event) {
 			this.threads.add(Thread.currentThread().getName());
-			if (event instanceof MemberStatusChangedEvent change) {
-				this.statuses.add(change);
-				this.texts.add(change.previous() + "->" + change.status());
-			}
-			else if (event instanceof MemberPayloadChangedEvent change) {
-				this.payloads.add(change.member().payload());
-				this.texts.add("payload");
-			}
-			else if (event instanceof MemberIncarnationChangedEvent) {
-				this.texts.add("incarnation");
-			}
-			else {
-				this.texts.add("removed");
+			switch (event) {
+				case MemberStatusChangedEvent change -> {
+					this.statuses.add(change);
+					this.texts.add(change.previous() + "->" + change.status());
+				}
+				case MemberPayloadChangedEvent change -> {
+					this.payloads.add(change.member().payload());
+					this.texts.add("payload");
+				}
+				case MemberIncarnationChangedEvent _ -> this.texts.add("incarnation");
+				case MemberRemovedEvent _ -> this.texts.add("removed");
 			}
 		}
 

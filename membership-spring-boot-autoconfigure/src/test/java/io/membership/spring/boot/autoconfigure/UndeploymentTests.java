@@ -6,6 +6,7 @@ import java.util.List;
 import io.membership.spring.boot.autoconfigure.discovery.MembershipDiscoveryAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.DelayedTaskScheduler;
 import io.membership.spring.boot.autoconfigure.ownership.MembershipOwnershipAutoConfiguration;
+import io.membership.support.Identity;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -45,7 +46,7 @@ class UndeploymentTests {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
-			.filter((thread) -> thread.getContextClassLoader() == loader)
+			.filter((thread) -> Identity.isSame(thread.getContextClassLoader(), loader))
 			.map(Thread::getName)
 			.toList();
 	}

@@ -112,6 +112,10 @@ class TestMeshTests {
 
 	@Test
 	void publishesRealEngineEvents() {
+		assertEventsOfAKilledPeer();
+	}
+
+	private void assertEventsOfAKilledPeer() {
 		this.mesh.addPeer("b:3301", Map.of("zone", "y"));
 		this.mesh.kill("b:3301");
 		List<MembershipEvent> events = this.neighbours.events()
@@ -132,7 +136,7 @@ class TestMeshTests {
 	@Test
 	void killIsIndependentOfKillsInEarlierTests() {
 		for (int i = 0; i < 3; i++) {
-			publishesRealEngineEvents();
+			assertEventsOfAKilledPeer();
 			this.mesh.reset();
 			this.mesh.begin();
 			clearEvents();

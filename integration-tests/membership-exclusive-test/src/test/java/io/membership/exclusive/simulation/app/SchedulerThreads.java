@@ -107,7 +107,7 @@ final class SchedulerThreads extends ScheduledThreadPoolExecutor {
 				run();
 			}
 			else if (runAndReset()) {
-				ScheduledFuture<?> unused = add(this,
+				ScheduledFuture<?> _ = add(this,
 						(this.period > 0) ? this.due + this.period : System.nanoTime() - this.period);
 			}
 			this.thread = null;

@@ -15,6 +15,7 @@ import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.scenario.FaultKind;
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 /** One borrowed connection, which the client and the server can close separately. */
@@ -65,7 +66,7 @@ final class SimulatedConnection implements InvocationHandler {
 	public @Nullable Object invoke(Object self, Method method, Object[] arguments) throws Throwable {
 		return switch (method.getName()) {
 			case "toString", "hashCode" -> Proxies.forward(this, method, arguments);
-			case "equals" -> self == arguments[0];
+			case "equals" -> Identity.isSame(self, arguments[0]);
 			case "isClosed" -> this.isClosedInClient;
 			case "isWrapperFor" -> false;
 			case "unwrap" -> self;

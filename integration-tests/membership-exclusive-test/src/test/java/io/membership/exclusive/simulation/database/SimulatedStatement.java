@@ -170,7 +170,7 @@ final class SimulatedStatement implements InvocationHandler {
 		boolean arrives = persists() && this.connection.network.nextBoolean();
 		this.database.environment.at(this.scheduler.millis() + arrival, () -> {
 			try {
-				boolean unused = arrives && tryInServer();
+				boolean _ = arrives && tryInServer();
 			}
 			catch (SQLException ex) {
 				// No client waits for the answer

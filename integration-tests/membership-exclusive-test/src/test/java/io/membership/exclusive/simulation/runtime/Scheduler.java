@@ -130,7 +130,7 @@ public final class Scheduler {
 		}
 		catch (Throwable ex) {
 			if (!task.process.isDead) {
-				Error unused = abort(ex);
+				Error _ = abort(ex);
 			}
 		}
 		finally {

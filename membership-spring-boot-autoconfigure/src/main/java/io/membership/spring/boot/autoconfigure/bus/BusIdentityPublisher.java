@@ -5,6 +5,7 @@ import java.util.List;
 import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
+import io.membership.support.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ final class BusIdentityPublisher implements ApplicationListener<ContextRefreshed
 
 	@Override
 	public void onApplicationEvent(ContextRefreshedEvent event) {
-		if (event.getApplicationContext() != this.context) {
+		if (!Identity.isSame(event.getApplicationContext(), this.context)) {
 			return;
 		}
 		try {

@@ -47,7 +47,7 @@ final class NettyConnectionCloser {
 
 		static void closeAfterTimeout(Object response) {
 			((HttpServerResponse) response).withConnection((connection) -> {
-				Future<?> unused = connection.channel()
+				Future<?> _ = connection.channel()
 					.eventLoop()
 					.schedule(() -> closeUnlessEnded(connection), CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
 			});
@@ -60,7 +60,7 @@ final class NettyConnectionCloser {
 		 */
 		private static void closeUnlessEnded(Connection connection) {
 			if (!connection.isDisposed()) {
-				Future<?> unused = connection.channel().close();
+				Future<?> _ = connection.channel().close();
 			}
 		}
 

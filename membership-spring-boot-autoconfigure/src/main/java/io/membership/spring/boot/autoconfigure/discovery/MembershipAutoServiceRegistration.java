@@ -8,6 +8,7 @@ import io.membership.spring.boot.autoconfigure.discovery.internal.registration.L
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 import io.membership.spring.boot.autoconfigure.internal.advice.SharedAdvice;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,20 +131,18 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 
 	@Override
 	public void onApplicationEvent(ApplicationEvent event) {
-		if (event instanceof AvailabilityChangeEvent<?> change) {
-			if (change.getState() instanceof ReadinessState state && !isUnrelatedContext(event.getSource())) {
-				publishReadiness(state);
+		switch (event) {
+			case AvailabilityChangeEvent<?> change -> {
+				if (change.getState() instanceof ReadinessState state && !isUnrelatedContext(event.getSource())) {
+					publishReadiness(state);
+				}
 			}
-		}
-		else if (event instanceof ContextRefreshedEvent refreshed) {
-			detectContainer(refreshed.getApplicationContext());
-		}
-		else if (event instanceof ContextStartedEvent) {
-			// The node keeps running during a restart, but a random port changes
-			this.registry.republish();
-		}
-		else {
-			registerServer(LocalWebServer.fromEvent(event));
+			case ContextRefreshedEvent refreshed -> detectContainer(refreshed.getApplicationContext());
+			case ContextStartedEvent _ -> {
+				// The node keeps running during a restart, but a random port changes
+				this.registry.republish();
+			}
+			default -> registerServer(LocalWebServer.fromEvent(event));
 		}
 	}
 
@@ -162,7 +161,7 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 		if (server == null) {
 			return;
 		}
-		boolean isRestart = server.context() == this.describer.servingContext();
+		boolean isRestart = Identity.isSame(server.context(), this.describer.servingContext());
 		if (hasActiveServer() && !isRestart) {
 			logger.info(
 					"This application has an additional web server on port {}. That server is not registered "
@@ -171,7 +170,7 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 			return;
 		}
 		this.describer.setServer(server);
-		if (server.context() != this.context) {
+		if (!Identity.isSame(server.context(), this.context)) {
 			// If the child context will publish a readiness event, refuse traffic until
 			// that event. Otherwise, accept traffic now. A child context publishes the
 			// event only on its first start, and only if SpringApplication started the
@@ -203,8 +202,8 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 	 * server's child context, whose events also reach this listener.
 	 */
 	private boolean isUnrelatedContext(Object source) {
-		return source instanceof ApplicationContext other && other != this.context
-				&& other != this.describer.servingContext();
+		return source instanceof ApplicationContext other && !Identity.isSame(other, this.context)
+				&& !Identity.isSame(other, this.describer.servingContext());
 	}
 
 }

@@ -8,6 +8,7 @@ import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
+import io.membership.support.Identity;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -93,7 +94,8 @@ public final class MembershipServiceRegistryAutoConfiguration {
 		return new ShutdownDrain(
 				(delay != null || MembershipDiscoveryAutoConfiguration.isReal(platform)) ? delay : Duration.ZERO,
 				membership, registry,
-				(closing) -> closing == context || closing == registration.describer().servingContext(),
+				(closing) -> Identity.isSame(closing, context)
+						|| Identity.isSame(closing, registration.describer().servingContext()),
 				System::nanoTime, TimeUnit.NANOSECONDS::sleep);
 	}
 

@@ -63,7 +63,7 @@ record BridgedMessage(Target target, String destination, @Nullable String sessio
 				}
 			}
 		});
-		return pairs;
+		return List.copyOf(pairs);
 	}
 
 	Message<byte[]> toMessage() {

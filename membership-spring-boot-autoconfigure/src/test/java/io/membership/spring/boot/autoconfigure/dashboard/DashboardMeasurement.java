@@ -165,7 +165,7 @@ class DashboardMeasurement {
 			browser.resize(1280, 860);
 			browser.driver().get(DashboardApplication.url(application) + "/membership/");
 			AtomicInteger changes = new AtomicInteger();
-			var unused = clock.scheduleAtFixedRate(() -> {
+			var _ = clock.scheduleAtFixedRate(() -> {
 				var uri = StubCluster.uri(2 + random.nextInt(499));
 				if (mesh.membership().member(uri).orElseThrow().status() == MemberStatus.ALIVE) {
 					mesh.suspect(uri);

@@ -58,7 +58,7 @@ final class DelayingRelay implements AutoCloseable {
 		Socket server = new Socket();
 		ScheduledExecutorService line = Executors.newSingleThreadScheduledExecutor();
 		Consumer<Step> later = (step) -> {
-			Future<?> unused = line.schedule(() -> runOrDisconnect(step, client), this.delay.toNanos(),
+			Future<?> _ = line.schedule(() -> runOrDisconnect(step, client), this.delay.toNanos(),
 					TimeUnit.NANOSECONDS);
 		};
 		later.accept(() -> {

@@ -100,7 +100,7 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 				violations.add("the request to " + member + " failed with " + memberAndReason[1]);
 			}
 		}
-		return violations;
+		return List.copyOf(violations);
 	}
 
 	/**

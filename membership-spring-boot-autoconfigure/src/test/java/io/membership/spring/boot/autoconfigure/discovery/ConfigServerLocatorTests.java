@@ -98,7 +98,7 @@ class ConfigServerLocatorTests {
 	@SuppressWarnings("try") // the resource only limits the scope of the mocks
 	private List<ServiceInstance> firstLookup(Member... members) {
 		startApplication();
-		try (MockedConstruction<BootstrapMemberLookup> unused = mockConstruction(BootstrapMemberLookup.class,
+		try (MockedConstruction<BootstrapMemberLookup> _ = mockConstruction(BootstrapMemberLookup.class,
 				(seeds, construction) -> {
 					given(seeds.isPossible()).willReturn(true);
 					given(seeds.find(any(), any())).willAnswer(

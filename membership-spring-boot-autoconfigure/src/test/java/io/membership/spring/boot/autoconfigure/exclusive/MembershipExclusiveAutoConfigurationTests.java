@@ -213,7 +213,7 @@ class MembershipExclusiveAutoConfigurationTests {
 		this.runner.withBean(Payouts.class).run((context) -> {
 			assertThat(context.getBean(Payouts.class).pay()).isOne();
 
-			Future<?> unused = context.getBean(JdbcExclusiveWork.class).coordinator().drain();
+			Future<?> _ = context.getBean(JdbcExclusiveWork.class).coordinator().drain();
 
 			assertThat(context.getBean(Payouts.class).pay()).isNull();
 		});

@@ -34,43 +34,6 @@ class OptionalLibrariesTests {
 	private static final String REQUIRED = "classes|membership-.*|jspecify.*|slf4j-api.*|commons-logging.*|jackson-.*"
 			+ "|micrometer-(observation|commons).*|spring-(core|beans|aop|context|expression|boot|boot-autoconfigure)-\\d.*";
 
-	private static final String SOURCE = """
-			import io.membership.spring.boot.messages.*;
-			import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-
-			public class Application implements java.util.concurrent.Callable<Object> {
-				public Object call() throws Exception {
-					try (var node = io.membership.Membership.builder().bindAddress("127.0.0.1").advertisedHost("127.0.0.1")
-							.port(0).allowUnprotectedMessages(true).start(); var context = new AnnotationConfigApplicationContext()) {
-						context.getBeanFactory().registerSingleton("node", node);
-						context.getBeanFactory().registerSingleton("json", new tools.jackson.databind.json.JsonMapper());
-						context.register(io.membership.spring.boot.autoconfigure.messages.MembershipMessagesAutoConfiguration.class);
-						context.refresh();
-						ClusterMessages messages = context.getBean(ClusterMessages.class);
-						ClusterTopic<String> topic = messages.topic("news", String.class);
-						Object stream = %s;
-						for (Object api : new Object[] { messages, topic, stream }) {
-							for (var method : api.getClass().getMethods()) {
-								method.toGenericString();
-							}
-							api.getClass().getDeclaredMethods();
-							api.getClass().getDeclaredFields();
-						}
-						%s;
-						var received = new java.util.concurrent.CompletableFuture<String>();
-						topic.subscribe((value, sender) -> received.complete(value));
-						topic.publish("hello");
-						try {
-							return topic.webFlux();
-						}
-						catch (IllegalStateException ex) {
-							return received.join() + ": " + ex.getMessage();
-						}
-					}
-				}
-			}
-			""";
-
 	@TempDir
 	private Path directory;
 
@@ -93,7 +56,7 @@ class OptionalLibrariesTests {
 		List<String> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> new File(entry).getName().matches(REQUIRED + optional))
 			.toList();
-		Path source = Files.writeString(this.directory.resolve("Application.java"), SOURCE.formatted(factory, use));
+		Path source = Files.writeString(this.directory.resolve("Application.java"), source(factory, use));
 		ByteArrayOutputStream errors = new ByteArrayOutputStream();
 		int status = ToolProvider.getSystemJavaCompiler()
 			.run(null, null, errors, "-proc:none", "-cp", String.join(File.pathSeparator, classPath),
@@ -113,6 +76,46 @@ class OptionalLibrariesTests {
 		finally {
 			Thread.currentThread().setContextClassLoader(previous);
 		}
+	}
+
+	private static String source(String factory, String use) {
+		return """
+				import io.membership.spring.boot.messages.*;
+				import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+				public class Application implements java.util.concurrent.Callable<Object> {
+					public Object call() throws Exception {
+						try (var node = io.membership.Membership.builder().bindAddress("127.0.0.1").advertisedHost("127.0.0.1")
+								.port(0).allowUnprotectedMessages(true).start(); var context = new AnnotationConfigApplicationContext()) {
+							context.getBeanFactory().registerSingleton("node", node);
+							context.getBeanFactory().registerSingleton("json", new tools.jackson.databind.json.JsonMapper());
+							context.register(io.membership.spring.boot.autoconfigure.messages.MembershipMessagesAutoConfiguration.class);
+							context.refresh();
+							ClusterMessages messages = context.getBean(ClusterMessages.class);
+							ClusterTopic<String> topic = messages.topic("news", String.class);
+							Object stream = %s;
+							for (Object api : new Object[] { messages, topic, stream }) {
+								for (var method : api.getClass().getMethods()) {
+									method.toGenericString();
+								}
+								api.getClass().getDeclaredMethods();
+								api.getClass().getDeclaredFields();
+							}
+							%s;
+							var received = new java.util.concurrent.CompletableFuture<String>();
+							topic.subscribe((value, sender) -> received.complete(value));
+							topic.publish("hello");
+							try {
+								return topic.webFlux();
+							}
+							catch (IllegalStateException ex) {
+								return received.join() + ": " + ex.getMessage();
+							}
+						}
+					}
+				}
+				"""
+			.formatted(factory, use);
 	}
 
 }

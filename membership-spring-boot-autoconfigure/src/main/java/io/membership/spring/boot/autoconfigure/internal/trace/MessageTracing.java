@@ -107,7 +107,7 @@ public final class MessageTracing {
 		}
 		// The caller gets the original future, because cancelling a dependent future
 		// would skip this callback
-		CompletableFuture<T> unused = future.whenComplete((result, failure) -> {
+		CompletableFuture<T> _ = future.whenComplete((result, failure) -> {
 			if (failure != null) {
 				Throwable cause = failure.getCause();
 				observation.error((failure instanceof CompletionException && cause != null) ? cause : failure);

@@ -4,6 +4,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +127,7 @@ record TracedEventValue(@Nullable Object value, List<Map<String, String>> traces
 				.filter(Matcher::matches)
 				.forEach((header) -> headers.put(header.group(1),
 						URLDecoder.decode(header.group(2), StandardCharsets.UTF_8)));
-			return headers;
+			return Collections.unmodifiableMap(headers);
 		}
 		catch (IllegalArgumentException ex) {
 			return Map.of();

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.util.Objects;
 
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ record CacheEntry(Object cache, Object key) {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof CacheEntry entry && entry.cache == this.cache && Objects.equals(entry.key, this.key);
+		return other instanceof CacheEntry entry && Identity.isSame(entry.cache, this.cache)
+				&& Objects.equals(entry.key, this.key);
 	}
 
 	@Override

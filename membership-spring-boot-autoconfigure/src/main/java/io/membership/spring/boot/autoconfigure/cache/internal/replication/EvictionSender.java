@@ -165,7 +165,7 @@ final class EvictionSender {
 		else if (content == null && !cursor.isReportedAsBlocked) {
 			// A member that has crashed, hangs or is cut off answers no ping either
 			long lost = Math.min(now - sentAt, TIMEOUT.toMillis()) + RETRY_DELAY_MILLIS;
-			Future<?> unused = this.ping.apply(cursor.member).thenAccept((result) -> onPinged(cursor, result, lost));
+			Future<?> _ = this.ping.apply(cursor.member).thenAccept((result) -> onPinged(cursor, result, lost));
 		}
 	}
 

@@ -99,7 +99,7 @@ public final class InstanceWarmUp {
 		MemberUri uri = member.uri();
 		if (clockOffset == null && !uri.equals(this.membership.myself().uri())
 				&& this.pendingProbes.size() < MAX_CONCURRENT_PROBES && this.pendingProbes.add(uri)) {
-			Future<?> unused = this.membership.probeUri(uri).thenRun(() -> this.pendingProbes.remove(uri));
+			Future<?> _ = this.membership.probeUri(uri).thenRun(() -> this.pendingProbes.remove(uri));
 		}
 		return nowMillis() + ((clockOffset != null) ? clockOffset.toMillis() : 0);
 	}

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.discovery.internal.calls.InstanceLoadTracker;
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -215,7 +216,7 @@ public final class LoadBalancingPolicy {
 				return false;
 			}
 			for (int i = 0; i < this.sourceList.length; i++) {
-				if (instances.get(i) != this.sourceList[i]) {
+				if (!Identity.isSame(instances.get(i), this.sourceList[i])) {
 					return false;
 				}
 			}

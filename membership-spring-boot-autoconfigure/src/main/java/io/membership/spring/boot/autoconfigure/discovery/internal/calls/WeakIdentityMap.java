@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,8 @@ public final class WeakIdentityMap<K, V> {
 		@Override
 		public boolean equals(@Nullable Object other) {
 			Object referent = get();
-			return this == other || (other instanceof Key<?> key && referent != null && referent == key.get());
+			return this == other
+					|| (other instanceof Key<?> key && referent != null && Identity.isSame(referent, key.get()));
 		}
 
 		@Override

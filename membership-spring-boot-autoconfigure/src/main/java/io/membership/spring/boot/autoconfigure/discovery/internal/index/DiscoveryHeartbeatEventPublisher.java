@@ -46,9 +46,9 @@ public final class DiscoveryHeartbeatEventPublisher implements ServiceChangeList
 			publish();
 		}
 
-		/** Names the running listener in the warning about a slow one. */
 		@Override
 		public String toString() {
+			// The warning about a slow listener shows this text
 			return DiscoveryHeartbeatEventPublisher.this.publisher.toString();
 		}
 

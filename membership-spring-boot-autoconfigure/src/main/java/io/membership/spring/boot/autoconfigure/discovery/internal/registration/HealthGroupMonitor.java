@@ -89,7 +89,7 @@ public final class HealthGroupMonitor extends BeforeOrAfterNodeLifecycle
 	/** The instance counts as down until its first check has succeeded. */
 	@Override
 	public void start() {
-		BooleanSupplier unused = this.check.get();
+		BooleanSupplier _ = this.check.get();
 		synchronized (this) {
 			try {
 				HealthEntry.publish(this.membership, this.isUp);

@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.coordination.LeaseCoordinator;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
+import io.membership.support.Identity;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -24,7 +25,7 @@ public final class JobShutdownListener implements ApplicationListener<ContextClo
 	@Override
 	public void onApplicationEvent(ContextClosedEvent event) {
 		// The events of child contexts also arrive here
-		if (event.getApplicationContext() == this.context) {
+		if (Identity.isSame(event.getApplicationContext(), this.context)) {
 			LeaseCoordinator coordinator = this.context.getBean(JdbcExclusiveWork.class).coordinator();
 			if (coordinator != null) {
 				coordinator.beginShutdown();

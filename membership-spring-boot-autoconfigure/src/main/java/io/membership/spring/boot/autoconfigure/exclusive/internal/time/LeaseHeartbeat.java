@@ -76,7 +76,7 @@ public final class LeaseHeartbeat {
 		try {
 			// Rate-limit heartbeats, so that frequent wake-ups do not flood the database
 			Thread.sleep(MIN_INTERVAL_MILLIS);
-			boolean unused = this.stopped || this.wakeUps.tryAcquire(due - this.clock.millis(), TimeUnit.MILLISECONDS);
+			boolean _ = this.stopped || this.wakeUps.tryAcquire(due - this.clock.millis(), TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
 			// Ignore interrupts: only stop() ends the thread
@@ -105,7 +105,7 @@ public final class LeaseHeartbeat {
 
 	private static void await(CountDownLatch latch, long timeoutMillis) {
 		try {
-			boolean unused = latch.await(timeoutMillis, TimeUnit.MILLISECONDS);
+			boolean _ = latch.await(timeoutMillis, TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

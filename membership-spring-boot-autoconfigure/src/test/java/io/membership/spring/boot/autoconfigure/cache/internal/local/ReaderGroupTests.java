@@ -73,7 +73,7 @@ class ReaderGroupTests {
 			this.decoratorFactory.localEvictor().repeat(List.of(eviction), true, false);
 		}
 		else {
-			Future<?> unused = runUntilItWaits(() -> this.cache.evictIfPresent(1));
+			Future<?> _ = runUntilItWaits(() -> this.cache.evictIfPresent(1));
 		}
 		Future<String> later = read(this.cache, () -> "new");
 		this.load.complete("old");
@@ -91,7 +91,7 @@ class ReaderGroupTests {
 		this.load.complete("loaded");
 		assertThat(loading).succeedsWithin(PATIENCE);
 		CompletableFuture<Boolean> secondGate = new CompletableFuture<>();
-		Future<?> unused = readBehind(secondGate);
+		Future<?> _ = readBehind(secondGate);
 		this.gate.complete(true);
 		assertThat(waiting).succeedsWithin(PATIENCE);
 		boolean isRunning = this.decoratorFactory.states().loads("prices").isRunningLoader();
@@ -157,7 +157,7 @@ class ReaderGroupTests {
 
 	@Test
 	void loadOfAnotherManagerDoesNotHideAnOutdatedLoad() {
-		Future<?> unused = read(this.cache, this.load::join);
+		Future<?> _ = read(this.cache, this.load::join);
 		assertThat(this.decoratorFactory.decorate("second", new GatedCache()).get(1, () -> "other")).isEqualTo("other");
 		this.cache.clear();
 		Future<String> later = read(this.cache, () -> "new");
@@ -169,7 +169,7 @@ class ReaderGroupTests {
 	void readerOfAnotherManagerWithTheSameNativeCacheEntersAfterTheRemoval() {
 		Future<String> loading = read(this.cache, this.load::join);
 		this.provider.beforeEviction = this.gate;
-		Future<?> unused = runUntilItWaits(() -> this.cache.evictIfPresent(1));
+		Future<?> _ = runUntilItWaits(() -> this.cache.evictIfPresent(1));
 		this.load.complete("old");
 		assertThat(loading).succeedsWithin(PATIENCE);
 		Future<String> later = read(this.decoratorFactory.decorate("second", this.provider), () -> "new");

@@ -95,7 +95,7 @@ class ConnectionUseTests extends AbstractJobProcessTests {
 
 	@Test
 	void noStatementIsExecutedUnderTheMonitorOfALockOrAJob() {
-		long[] caller = { Thread.currentThread().getId() };
+		long[] caller = { Thread.currentThread().threadId() };
 		Set<String> monitors = ConcurrentHashMap.newKeySet();
 		this.process.source.beforeEach("",
 				() -> Stream

@@ -25,7 +25,7 @@ class ComputedLockNameTests extends AbstractJobInstanceTests {
 		Instance other = new Instance(Idle.class);
 		assertThat(List.of(one, other, one)).allMatch((instance) -> call(instance, "a"));
 		assertThat(this.epochs).containsExactly(1L, 2L, 3L);
-		Future<?> unused = one.hangIn(() -> call(one, "a"));
+		Future<?> _ = one.hangIn(() -> call(one, "a"));
 		assertThat(call(one, "a")).isFalse();
 		assertThat(call(other, "a")).isFalse();
 		assertThat(call(other, "b")).isTrue();

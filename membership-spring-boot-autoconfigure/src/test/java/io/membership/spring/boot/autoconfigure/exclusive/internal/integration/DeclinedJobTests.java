@@ -72,7 +72,7 @@ class DeclinedJobTests extends AbstractJobInstanceTests {
 	void interruptedRunOfAPerRunLockIsRecordedButNotRepeated() {
 		Instance crashed = new Instance(PerRun.class);
 		Instance declining = new Instance(PerRun.class, DECLINING);
-		Future<?> unused = crashed.hangIn(crashed::triggerScheduledTasks);
+		Future<?> _ = crashed.hangIn(crashed::triggerScheduledTasks);
 		crashed.work.stop();
 		assertThat(declining.awaitRuns(1)).extracting(JobRun::reason).containsExactly("holder-gone");
 		assertThat(settle(declining).work.runs(LOCK)).hasSize(1);

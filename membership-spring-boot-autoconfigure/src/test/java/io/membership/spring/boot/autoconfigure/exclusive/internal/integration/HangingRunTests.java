@@ -45,7 +45,7 @@ class HangingRunTests extends AbstractJobInstanceTests {
 	@Test
 	void runOfAScheduledCallerIsReportedOnlyOnceItsJobIsDueAgain() {
 		Instance only = new Instance(Caller.class);
-		Future<?> unused = only.hangIn(only::triggerScheduledTasks);
+		Future<?> _ = only.hangIn(only::triggerScheduledTasks);
 		only.skew = Duration.ofMinutes(1).toMillis();
 
 		assertThat(only.heartbeat().meter("overdue")).isZero();

@@ -37,7 +37,7 @@ class PerRunLockTests extends AbstractJobInstanceTests {
 		assertThat(Stream.of(one, other, one).flatMap((instance) -> build(instance).stream())).containsExactly(1L, 2L,
 				3L);
 
-		Future<?> unused = one.hangIn(() -> build(one));
+		Future<?> _ = one.hangIn(() -> build(one));
 
 		assertThat(build(one)).isEmpty();
 		assertThat(build(other)).isEmpty();
@@ -87,7 +87,7 @@ class PerRunLockTests extends AbstractJobInstanceTests {
 	void runOfACrashedInstanceIsRepeatedWithoutAnotherCall() {
 		Instance crashed = new Instance(YearlyReports.class);
 		Instance other = new Instance(YearlyReports.class);
-		Future<?> unused = crashed.hangIn(crashed::triggerScheduledTasks);
+		Future<?> _ = crashed.hangIn(crashed::triggerScheduledTasks);
 		crashed.work.stop();
 
 		assertThat(other.awaitRuns(2)).extracting(JobRun::attempt, JobRun::reason)

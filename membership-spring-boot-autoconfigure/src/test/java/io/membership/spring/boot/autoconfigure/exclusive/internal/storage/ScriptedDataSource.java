@@ -16,6 +16,8 @@ import java.util.function.UnaryOperator;
 
 import javax.sql.DataSource;
 
+import io.membership.support.Identity;
+
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,7 +90,7 @@ public final class ScriptedDataSource extends DelegatingDataSource {
 		Connection target = super.getConnection();
 		this.connections.add(target);
 		return proxy(Connection.class, (proxy, method, arguments) -> switch (method.getName()) {
-			case "equals" -> proxy == arguments[0];
+			case "equals" -> Identity.isSame(proxy, arguments[0]);
 			case "prepareStatement" -> prepare(target, (String) arguments[0]);
 			case "commit" -> execute(COMMIT, target, method, arguments);
 			default -> invoke(target, method, arguments);

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.membership.support.Identity;
 import org.postgresql.PGConnection;
 
 import org.springframework.jdbc.datasource.AbstractDataSource;
@@ -114,7 +115,7 @@ public final class StubDriver extends AbstractDataSource {
 		private <T> T stub(Class<T> type) {
 			return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { type },
 					(target, method, arguments) -> switch (method.getName()) {
-						case "equals" -> target == arguments[0];
+						case "equals" -> Identity.isSame(target, arguments[0]);
 						case "hashCode" -> System.identityHashCode(target);
 						case "toString" -> "stub of " + type.getSimpleName();
 						default -> invoke(method, (arguments != null) ? arguments[arguments.length - 1] : null);
