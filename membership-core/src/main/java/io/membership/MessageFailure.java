@@ -24,8 +24,7 @@ public enum MessageFailure {
 
 	/**
 	 * The receiver does not accept messages. It has never had a listener or responder,
-	 * uses only UDP, or runs Tarantool or an older version of this library. No connection
-	 * is opened to such a member.
+	 * uses only UDP, or runs Tarantool. No connection is opened to such a member.
 	 */
 	CANNOT_RECEIVE,
 

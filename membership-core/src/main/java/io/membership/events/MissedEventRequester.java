@@ -20,9 +20,8 @@ import io.membership.swim.state.PauseAwareClock;
  * recent events by sending a list of ids. This class requests each missing event from a
  * member that offered it.
  * <p>
- * The first request lists many events, but each retry lists only one event. The reason is
- * that a member with an older release of this library puts all requested events in one
- * response packet. The network may drop such a large packet.
+ * The first request lists many events, but each retry lists only one event. The response
+ * is then as small as possible, and {@link MtuBlackHoleDetector} counts on that pace.
  * <p>
  * Two limits keep the traffic low even if many events cannot be delivered. First, retries
  * back off for each member and event (see {@link EventTransferBackoff}). Second, all

@@ -16,9 +16,8 @@ import io.membership.swim.state.ProtocolEnvironment;
  * PING, called a challenge. If the member answers several challenges in a row while the
  * event stays missing, this class calls {@link ProtocolEnvironment#largePacketsLost}.
  * <p>
- * A node runs this check both when it sends an event and when it requests one. It cannot
- * leave the check to the other node, because older releases of this library do not have
- * the check.
+ * A node runs this check both when it sends an event and when it requests one, so that
+ * both ends log the warning.
  */
 final class MtuBlackHoleDetector {
 

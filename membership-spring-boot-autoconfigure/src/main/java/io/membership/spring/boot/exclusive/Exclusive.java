@@ -25,8 +25,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * called within a transaction. Each run is recorded as a {@link JobRun}.
  * <p>
  * Startup fails for a {@code final}, {@code private}, {@code static}, reactive or Kotlin
- * {@code suspend} method. It also fails for a primitive return type, which cannot be
- * {@code null}: return {@code void} or the wrapper type instead.
+ * {@code suspend} method, and for a package-private one that is inherited from another
+ * package. It also fails for a primitive return type, which cannot be {@code null}:
+ * return {@code void} or the wrapper type instead.
  * <p>
  * An interrupted run of a scheduled job is repeated only if repeating it is known to be
  * safe: the run committed nothing, it stopped because {@link Lease#isValid()} returned

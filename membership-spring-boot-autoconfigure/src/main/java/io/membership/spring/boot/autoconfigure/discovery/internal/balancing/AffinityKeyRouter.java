@@ -76,8 +76,8 @@ final class AffinityKeyRouter {
 
 	/**
 	 * Applies the weights from the instances' metadata. Large weights are scaled down,
-	 * because each unit of weight costs one hash computation. Whole numbers are rounded
-	 * as in earlier releases, so that all calling applications choose the same instance.
+	 * because each unit of weight costs one hash computation. Whole numbers must keep
+	 * their rounding, so that all calling applications choose the same instance.
 	 */
 	private void applyMetadataWeights(List<WeightedInstance> candidates) {
 		double[] unscaled = candidates.stream()

@@ -64,8 +64,7 @@ final class TaskOwnershipTable {
 	 * lock.
 	 * <p>
 	 * The rows of these tasks have a separate {@code KIND} value, which hides the rows
-	 * from older releases of this library. An older release would otherwise restart the
-	 * tasks without holding the lock.
+	 * from a recovery that does not hold the lock.
 	 */
 	TaskOwnershipTable forLock(String lockName) {
 		return new TaskOwnershipTable(lockedPrefix() + lockName, true, this.coordinator);

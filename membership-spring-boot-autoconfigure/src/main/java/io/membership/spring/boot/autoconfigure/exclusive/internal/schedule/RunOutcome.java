@@ -26,8 +26,7 @@ public record RunOutcome(String outcome, @Nullable String reason) {
 
 	/**
 	 * The job was asked to stop because the instance declines work. The rules are those
-	 * of {@link #STOPPED_FOR_SHUTDOWN}, but earlier releases would not continue a run
-	 * with an unknown reason. It is therefore {@linkplain #stored() stored} as
+	 * of {@link #STOPPED_FOR_SHUTDOWN}, but the run is {@linkplain #stored() stored} as
 	 * {@link #STOPPED}, with one more retry.
 	 */
 	public static final RunOutcome STOPPED_FOR_DECLINING = new RunOutcome(INTERRUPTED, "stopped-for-declining");

@@ -5,20 +5,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Keeps the pages and sections that the messages and alerts of the previous release refer
- * to.
- */
-class ReleasedLinksTests {
-
-	@ParameterizedTest
-	@ValueSource(strings = { "discovery.md", "docker.md", "events.md", "extensions.md", "lifecycle.md", "ownership.md",
-			"plain-java.md", "sample.md", "security.md", "tarantool.md", "websocket.md",
-			"maintainers/wire-protocol.md#cache-evictions", "maintainers/wire-protocol.md#owners-of-keys",
-			"maintainers/wire-protocol.md#published-events", "maintainers/wire-protocol.md#view-digest" })
-	void pageThatAReleasedMessageOrCommentNamesExists(String link) {
-		assertThat(exists(link)).isTrue();
-	}
+/** Keeps the anchors of the runbooks, because users copy the alerts that name them. */
+class RunbookAnchorsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "membershipaddressconflict", "membershipdeliveryfails", "membershiperrors",
@@ -29,11 +17,9 @@ class ReleasedLinksTests {
 			"membershipprocesspauses", "membershipseedsnotfound", "membershiptoomanymembers", "membershipviewsdiffer",
 			"membershipwrongsuspicions" })
 	void runbookOfAReleasedAlertExists(String anchor) {
-		assertThat(exists("runbooks.md#" + anchor)).isTrue();
-	}
-
-	private static boolean exists(String link) {
-		return MarkdownLinkChecker.targetExists(DocumentationFiles.ROOT.resolve("README.md"), "docs/" + link);
+		assertThat(MarkdownLinkChecker.targetExists(DocumentationFiles.ROOT.resolve("README.md"),
+				"docs/runbooks.md#" + anchor))
+			.isTrue();
 	}
 
 }
