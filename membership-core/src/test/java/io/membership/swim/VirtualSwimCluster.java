@@ -120,7 +120,7 @@ public final class VirtualSwimCluster {
 		return peer(uri(number));
 	}
 
-	FakePeer peer(MemberUri uri) {
+	public FakePeer peer(MemberUri uri) {
 		return add(new FakePeer(this, uri));
 	}
 

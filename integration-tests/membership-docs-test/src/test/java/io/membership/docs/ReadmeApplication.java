@@ -28,6 +28,9 @@ final class ReadmeApplication implements AutoCloseable {
 
 	static final Path PAGE = DocumentationFiles.ROOT.resolve("README.md");
 
+	/** The properties that the guide adds for the examples of the feature pages. */
+	static final String TRIAL_PROPERTIES = block(DocumentationFiles.ROOT.resolve("docs/guide.md"), "properties", "");
+
 	private static final String APPLICATION = """
 			package com.example.demo;
 
@@ -102,7 +105,7 @@ final class ReadmeApplication implements AutoCloseable {
 
 	ReadmeApplication(Path directory) throws IOException {
 		this.directory = directory;
-		Files.writeString(directory.resolve("application.properties"), block("properties"));
+		Files.writeString(directory.resolve("application.properties"), TRIAL_PROPERTIES);
 		compile(Map.of("Shop", APPLICATION, "MemberLogger", block("java", "class MemberLogger"), "ShopTests", TEST));
 	}
 
@@ -113,7 +116,7 @@ final class ReadmeApplication implements AutoCloseable {
 				"membership.cache.evict=prices");
 		assertThat(DocumentationFiles.read(PAGE)).contains(properties);
 		Files.writeString(this.directory.resolve("application.properties"),
-				block("properties") + "\n" + String.join("\n", properties));
+				TRIAL_PROPERTIES + "\n" + String.join("\n", properties));
 		compile(Map.of("Inventory", block("java"), "Features", FEATURES));
 	}
 
@@ -135,7 +138,11 @@ final class ReadmeApplication implements AutoCloseable {
 	}
 
 	static String block(String language, String excerpt) {
-		return MarkdownCodeBlock.parseAll(PAGE, DocumentationFiles.read(PAGE))
+		return block(PAGE, language, excerpt);
+	}
+
+	private static String block(Path page, String language, String excerpt) {
+		return MarkdownCodeBlock.parseAll(page, DocumentationFiles.read(page))
 			.stream()
 			.filter((block) -> block.language().equals(language) && block.text().contains(excerpt))
 			.findFirst()
@@ -143,10 +150,9 @@ final class ReadmeApplication implements AutoCloseable {
 			.text();
 	}
 
-	/** Starts the test, with the test starter only if the README declares it. */
+	/** Starts the test with the test starter, as the guide asks. */
 	Instance startTest() throws IOException {
-		return launch(block("xml").contains(">membership-spring-boot-starter-test<"), Map.of(),
-				"-Dmembership.address=127.0.0.1", "com.example.demo.ShopTests");
+		return launch(true, Map.of(), "com.example.demo.ShopTests");
 	}
 
 	/** Starts an instance on free loopback ports. */

@@ -40,8 +40,7 @@ class ReadmeTests {
 		assertThat(DocumentationFiles.read(ReadmeApplication.PAGE)).containsSubsequence("## Quick start",
 				"mvn -q install", ">membership-spring-boot-starter<", ">spring-boot-starter-webmvc<",
 				">spring-boot-starter-actuator<", ">micrometer-registry-prometheus<", "@EventListener",
-				"export CLUSTER_KEY=", "--membership.port=3303", "/actuator/membership", "/actuator/prometheus",
-				"## Basic settings");
+				"--server.port=8082", "/actuator/membership", "/actuator/prometheus", "## Basic settings");
 	}
 
 	@Test

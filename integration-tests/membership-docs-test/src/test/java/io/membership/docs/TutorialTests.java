@@ -84,15 +84,8 @@ class TutorialTests {
 	}
 
 	@Test
-	void projectKeepsTheConfigurationOfTheQuickStart() throws IOException {
-		String readme = DocumentationFiles.read(ReadmeApplication.PAGE);
-		MarkdownCodeBlock quickStart = MarkdownCodeBlock.parseAll(ReadmeApplication.PAGE, readme)
-			.stream()
-			.filter((block) -> block.text().contains("membership.seeds"))
-			.findFirst()
-			.orElseThrow();
-		List<String> settings = quickStart.text()
-			.lines()
+	void projectKeepsTheConfigurationOfTheTrialCluster() throws IOException {
+		List<String> settings = ReadmeApplication.TRIAL_PROPERTIES.lines()
 			.map((line) -> line.replaceAll("\\s*#.*", "").replace(": ", "="))
 			.filter((line) -> !line.isEmpty())
 			.toList();

@@ -45,7 +45,7 @@ import static org.mockito.Mockito.mock;
 class TestPropertiesTests {
 
 	@Nested
-	@SpringBootTest(classes = NeighboursApplication.class, properties = "membership.address=127.0.0.1")
+	@SpringBootTest(classes = NeighboursApplication.class)
 	class OnRealSockets {
 
 		@LocalMembershipPort

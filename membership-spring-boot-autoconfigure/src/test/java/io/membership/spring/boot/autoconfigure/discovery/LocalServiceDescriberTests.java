@@ -11,6 +11,7 @@ import java.util.Optional;
 
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceState;
+import io.membership.spring.boot.autoconfigure.discovery.internal.registration.LocalWebServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.web.context.reactive.StandardReactiveWebEnvironment;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -198,6 +200,17 @@ class LocalServiceDescriberTests {
 		this.properties.setZone(null);
 		this.properties.setMetadata(Map.of(" ", "blank"));
 		assertRejected("membership.discovery.metadata. ");
+	}
+
+	@Test
+	void nodeOnLoopbackPublishesTheAddressOfItsWebServer() {
+		GenericApplicationContext context = new GenericApplicationContext();
+		context.setEnvironment(this.environment.withProperty("server.address", "192.0.2.7"));
+		LocalServiceDescriber describer = new LocalServiceDescriber(this.properties, this.environment);
+		describer.setServer(new LocalWebServer(context, 8080, null, null));
+		assertThat(describer.describe(ServiceState.UP).host()).isNull();
+		describer.setNodeConfinedToLoopback(() -> true);
+		assertThat(describer.describe(ServiceState.UP).host()).isEqualTo("192.0.2.7");
 	}
 
 	private void assertRejected(String property) {

@@ -1,14 +1,13 @@
-package io.membership.spring.boot.autoconfigure.internal.property;
+package io.membership.support;
 
 import java.util.regex.Pattern;
 
-import io.membership.EncryptionKey;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes a passphrase that is very short, or that only says where the real key is.
  */
-final class GuessableKeyDetector {
+public final class GuessableKeyDetector {
 
 	private static final int MIN_LENGTH = 12;
 
@@ -36,16 +35,12 @@ final class GuessableKeyDetector {
 	private GuessableKeyDetector() {
 	}
 
-	/** Returns why others could guess a key, without quoting it. */
-	static @Nullable String findProblem(String key) {
-		if (key.isBlank() || key.startsWith(EncryptionKey.BASE64)
-				|| UnresolvedPlaceholderDetector.containsPlaceholder(key)) {
-			return null;
+	/** Returns why others could guess a passphrase, without quoting it. */
+	public static @Nullable String findProblem(String passphrase) {
+		if (REFERENCE.matcher(passphrase).matches()) {
+			return "It looks like a variable, a file name or another reference that nothing has resolved, so that text itself is the passphrase";
 		}
-		if (REFERENCE.matcher(PropertyValueInspector.strip(key)).matches()) {
-			return "It looks like a variable, a file name or another reference that nothing has resolved, so that text itself is the passphrase. Spring resolves only the form ${...}";
-		}
-		return (key.length() < MIN_LENGTH) ? "It has fewer than " + MIN_LENGTH + " characters" : null;
+		return (passphrase.length() < MIN_LENGTH) ? "It has fewer than " + MIN_LENGTH + " characters" : null;
 	}
 
 }

@@ -1,0 +1,157 @@
+package io.membership.node;
+
+import java.net.Inet6Address;
+
+import io.membership.AddressSeed;
+import io.membership.Encryption;
+import io.membership.EncryptionKey;
+import io.membership.MemberUri;
+import io.membership.MembershipCipher;
+import io.membership.Seed;
+import io.membership.net.IpLiterals;
+import io.membership.net.Loopback;
+import io.membership.net.NodeAddressManager;
+import io.membership.net.Platform;
+import io.membership.net.SeededPlatform;
+import io.membership.support.manual.Manual;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node on loopback if any host could join it, unless the application has turned
+ * encryption off on purpose. If a setting is meant for other hosts, the start fails
+ * instead, because the node would silently stay alone.
+ * <p>
+ * The decision is made while the node is stopped, and holds until it stops again.
+ */
+final class LoopbackConfinement {
+
+	private static final Logger logger = LoggerFactory.getLogger(LoopbackConfinement.class);
+
+	private static final String NO_KEY = "This node has no encryption key";
+
+	private static final String GUESSABLE_KEY = "This node's encryption key is very short, or is a reference that nothing has resolved";
+
+	private final Platform platform;
+
+	private final NodeAddressManager address;
+
+	private final SeedSettings configuredSeeds;
+
+	private final boolean hasSnapshotFile;
+
+	/** No other host reaches a simulated node, or one that binds loopback anyway. */
+	private final boolean isUnreachable;
+
+	private boolean isEncryptionChosen;
+
+	/** Why any host could join, or {@code null} if the node is not confined. */
+	private volatile @Nullable String weakness;
+
+	LoopbackConfinement(NodeSettings settings) {
+		this.platform = settings.platform();
+		this.address = settings.address();
+		this.configuredSeeds = settings.seeds();
+		this.hasSnapshotFile = settings.snapshotFile() != null;
+		this.isEncryptionChosen = settings.isEncryptionChosen();
+		String bindHost = this.address.bindHost();
+		this.isUnreachable = this.platform instanceof SeededPlatform
+				|| (bindHost != null && Loopback.isLoopback(bindHost));
+	}
+
+	boolean isConfined() {
+		return this.weakness != null;
+	}
+
+	/** Records that the application has changed the encryption of the built node. */
+	void onEncryptionChanged() {
+		this.isEncryptionChosen = true;
+	}
+
+	/** Chooses the address that the stopped node will bind. */
+	void decide(Encryption encryption) {
+		this.weakness = this.isUnreachable ? null : findWeakness(encryption);
+		this.address.setDefaultBindHost(isConfined() ? expectedLoopbackHost() : null);
+	}
+
+	private @Nullable String findWeakness(Encryption encryption) {
+		if (!this.isEncryptionChosen) {
+			return NO_KEY;
+		}
+		return hasOnlyGuessableKeys(encryption) ? GUESSABLE_KEY : null;
+	}
+
+	/**
+	 * Tarantool dictates the key for its own cipher. A strong key beside a guessable one
+	 * means that the cluster is rotating away from it.
+	 */
+	private static boolean hasOnlyGuessableKeys(Encryption encryption) {
+		return encryption.cipher() == MembershipCipher.AES_256_GCM
+				&& encryption.keys().stream().allMatch(EncryptionKey::isGuessable);
+	}
+
+	private String expectedLoopbackHost() {
+		String advertised = this.address.advertisedHost();
+		if (advertised != null && Loopback.isLoopback(advertised)) {
+			return advertised;
+		}
+		boolean hasIpv6Seed = this.configuredSeeds.members()
+			.stream()
+			.anyMatch((seed) -> IpLiterals.parse(seed.host()) instanceof Inet6Address);
+		return hasIpv6Seed ? Loopback.IPV6 : Loopback.host(this.platform);
+	}
+
+	/**
+	 * Checks the settings of a node that is about to start.
+	 * @throws UnprotectedNodeException if one of them is meant for other hosts
+	 */
+	void checkStart(SeedSettings seeds, boolean hasAllowedNetworks) {
+		if (!isConfined()) {
+			return;
+		}
+		seeds.listed().forEach(this::checkAddress);
+		String advertised = this.address.advertisedHost();
+		refuseIf(advertised != null && !Loopback.isLoopback(advertised), "the advertised host " + advertised);
+		refuseIf(this.address.bindHost() != null, "the bind address " + this.address.bindHost());
+		refuseIf(this.address.hasSelectorOrPortMapping(), "the advertised interface, network or port");
+		refuseIf(!seeds.providers().isEmpty(), "a seed provider or the seed table");
+		refuseIf(seeds.broadcastPort() != 0, "the broadcast");
+		refuseIf(this.hasSnapshotFile, "the snapshot file");
+		refuseIf(hasAllowedNetworks, "the list of allowed networks");
+		logger.info("{}, so it listens only on loopback. Members on other hosts and in other containers cannot "
+				+ "reach it. For such members, set 'membership.encryption.key', or 'membership.encryption.cipher=none' "
+				+ "if they do not encrypt. " + Manual.see("security.md#secure-a-cluster"), this.weakness);
+	}
+
+	/**
+	 * Checks a seed, or an address that the application passes to the node.
+	 * @throws UnprotectedNodeException if it is another host's
+	 */
+	void checkAddress(Seed seed) {
+		if (isConfined()) {
+			boolean isLoopback = (seed instanceof MemberUri uri && Loopback.isLoopback(uri.host()))
+					|| (seed instanceof AddressSeed name && Loopback.isLoopback(name.name()));
+			refuseIf(!isLoopback, "the address " + seed);
+		}
+	}
+
+	/**
+	 * Checks new settings for a running node, which cannot move to loopback.
+	 * @throws IllegalArgumentException if other hosts could guess their keys
+	 */
+	void checkChange(Encryption changed) {
+		if (!this.isUnreachable && !isConfined() && hasOnlyGuessableKeys(changed)) {
+			throw new IllegalArgumentException("The new encryption key is very short, or is a reference that nothing "
+					+ "has resolved, so any host could join the cluster. The node keeps its keys. Use a random key");
+		}
+	}
+
+	private void refuseIf(boolean isForOtherHosts, String setting) {
+		String cause = this.weakness;
+		if (cause != null && isForOtherHosts) {
+			throw new UnprotectedNodeException(cause, setting);
+		}
+	}
+
+}
