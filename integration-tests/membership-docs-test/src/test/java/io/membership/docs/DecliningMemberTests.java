@@ -36,7 +36,7 @@ import static org.awaitility.Awaitility.await;
 @SpringBootTest(classes = DecliningMemberTests.Shop.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
 		properties = { "spring.application.name=shop", "membership.cache.evict=prices", "spring.cache.type=simple",
 				"membership.messages.allow-unprotected=true", "membership.bus.allow-unprotected=true",
-				"spring.cloud.config.enabled=false" })
+				"spring.cloud.config.enabled=false", "management.endpoint.env.post.valid-keys-regex=greeting" })
 @AutoConfigureTestMembership
 @DirtiesContext
 class DecliningMemberTests {
