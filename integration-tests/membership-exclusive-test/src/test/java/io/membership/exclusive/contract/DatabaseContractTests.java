@@ -42,6 +42,15 @@ class DatabaseContractTests {
 
 		}
 
+		@Nested
+		class StoredTables extends StoredTablesContract {
+
+			StoredTables() {
+				super(databases());
+			}
+
+		}
+
 	}
 
 	@Nested

@@ -1,0 +1,95 @@
+-- Release 3 (commit 3414fb0f) wrote these rows to H2 on 2027-01-05, when it ran ShopApplication.
+-- StoredTablesContract opens them. Do not edit them.
+--
+-- The first process completed "reports" and "backups", and failed in "audits". It then shut down.
+--
+-- The second process was killed during "payouts" and "backups", which had committed nothing, during
+-- "invoices", which had committed, and during the listener for order 42.
+
+-- These are the release's scripts for H2, which PostgreSQL accepts too.
+
+CREATE TABLE IF NOT EXISTS MEMBERSHIP_SEED (
+	MESH VARCHAR(255) NOT NULL,
+	URI VARCHAR(259) NOT NULL,
+	RENEWED BIGINT NOT NULL,
+	PRIMARY KEY (MESH, URI)
+);
+
+CREATE TABLE IF NOT EXISTS MEMBERSHIP_SESSION (
+	ID BIGINT NOT NULL PRIMARY KEY,
+	URI VARCHAR(259) NOT NULL,
+	BOOT_ID BIGINT NOT NULL,
+	RENEWED BIGINT NOT NULL,
+	ENDED VARCHAR(20),
+	OFFERS VARCHAR,
+	WANTS VARCHAR,
+	HEIR VARCHAR(200)
+);
+
+CREATE TABLE IF NOT EXISTS MEMBERSHIP_WORK (
+	NAME VARCHAR(200) NOT NULL PRIMARY KEY,
+	EPOCH BIGINT NOT NULL,
+	SESSION_ID BIGINT NOT NULL,
+	SINCE BIGINT NOT NULL,
+	REASON VARCHAR(20) NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS MEMBERSHIP_CRON (
+	JOB VARCHAR(255) NOT NULL PRIMARY KEY,
+	WORK_NAME VARCHAR(200) NOT NULL,
+	DONE BIGINT NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS MEMBERSHIP_TASK (
+	KIND VARCHAR(255) NOT NULL,
+	ID VARCHAR(36) NOT NULL,
+	SESSION_ID BIGINT NOT NULL,
+	PRIMARY KEY (KIND, ID)
+);
+
+-- Spring Modulith 2.1.1 created this table. It holds the event that the row in MEMBERSHIP_TASK refers to.
+
+CREATE TABLE IF NOT EXISTS EVENT_PUBLICATION
+(
+  ID                     UUID NOT NULL,
+  COMPLETION_DATE        TIMESTAMP(9) WITH TIME ZONE,
+  EVENT_TYPE             VARCHAR(512) NOT NULL,
+  LISTENER_ID            VARCHAR(512) NOT NULL,
+  PUBLICATION_DATE       TIMESTAMP(9) WITH TIME ZONE NOT NULL,
+  SERIALIZED_EVENT       VARCHAR(4000) NOT NULL,
+  STATUS                 VARCHAR(20),
+  COMPLETION_ATTEMPTS    INT,
+  LAST_RESUBMISSION_DATE TIMESTAMP(9) WITH TIME ZONE,
+  PRIMARY KEY (ID)
+);
+
+INSERT INTO MEMBERSHIP_SEED (MESH, URI, RENEWED) VALUES
+	('shop', '127.0.0.1:60888', 1799145193688);
+
+INSERT INTO MEMBERSHIP_SESSION (ID, URI, BOOT_ID, RENEWED, ENDED, OFFERS, WANTS, HEIR) VALUES
+	(4598832239064508160, '127.0.0.1:60888', 1432429038, 1799145195684, NULL, 'payouts' || CHR(10)
+		|| 'reports' || CHR(10)
+		|| 'invoices' || CHR(10)
+		|| 'heir of shop' || CHR(10)
+		|| 'audits' || CHR(10)
+		|| 'backups', '', 'heir of shop');
+
+INSERT INTO MEMBERSHIP_WORK (NAME, EPOCH, SESSION_ID, SINCE, REASON) VALUES
+	('audits', 2, 4598832239064508160, 1799145192030, 'released'),
+	('backups', 2, 4598832239064508160, 1799145192697, 'released'),
+	('heir of shop', 2, 4598832239064508160, 1799145192044, 'released'),
+	('invoices', 2, 4598832239064508160, 1799145192054, 'released'),
+	('payouts', 2, 4598832239064508160, 1799145192065, 'released'),
+	('reports', 2, 4598832239064508160, 1799145192080, 'released');
+
+INSERT INTO MEMBERSHIP_CRON (JOB, WORK_NAME, DONE) VALUES
+	('audits jobs.audit e37c334e-ec96-3ed9-b695-2c219e962f57', 'audits', 1709164800000),
+	('invoices jobs.invoice 2fae7bed-54fd-3762-881f-e4095c90b88e', 'invoices', 1709164800000),
+	('payouts jobs.pay 0575fd36-7ef7-3f86-9bfd-e7f0a3147029', 'payouts', 0),
+	('reports reports.write 4d462c33-6774-3476-b2c0-56ed3d3cd99e', 'reports', 1709164800000);
+
+INSERT INTO MEMBERSHIP_TASK (KIND, ID, SESSION_ID) VALUES
+	('publication of shop', '8b9f3463-b89d-473f-98c3-7a0ff39d5d71', 4598832239064508160);
+
+INSERT INTO EVENT_PUBLICATION (ID, COMPLETION_DATE, EVENT_TYPE, LISTENER_ID, PUBLICATION_DATE, SERIALIZED_EVENT, STATUS, COMPLETION_ATTEMPTS, LAST_RESUBMISSION_DATE) VALUES
+	('8b9f3463-b89d-473f-98c3-7a0ff39d5d71', NULL, 'io.membership.exclusive.contract.ShopApplication$OrderPlaced', 'io.membership.exclusive.contract.ShopApplication$Jobs.ship(io.membership.exclusive.contract.ShopApplication$OrderPlaced)', '2027-01-05 10:33:12.952985394+00', '{"id":42}', 'PROCESSING', 1, '2027-01-05 10:33:12.952985394+00');
