@@ -11,15 +11,13 @@ import java.util.stream.Stream;
 import ch.qos.logback.classic.Level;
 import io.membership.Encryption;
 import io.membership.EncryptionKey;
-import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipCipher;
 import io.membership.net.MessagePlatform;
 import io.membership.net.Platform;
-import io.membership.testsupport.CapturedLog;
-import io.membership.testsupport.LoopbackCluster;
+import io.membership.test.CapturedLog;
 import io.membership.testsupport.LoopbackPlatform;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -31,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests for {@link LoopbackConfinement}. The platform records each address that a node
@@ -40,7 +39,7 @@ class LoopbackConfinementTests {
 
 	private static final String WILDCARD = "wildcard";
 
-	private static final EncryptionKey STRONG = EncryptionKey.of(LoopbackCluster.KEY);
+	private static final EncryptionKey STRONG = EncryptionKey.ofBytes(new byte[32]);
 
 	private static final EncryptionKey GUESSABLE = EncryptionKey.of("$CLUSTER_KEY");
 
@@ -112,7 +111,7 @@ class LoopbackConfinementTests {
 	void settingsForOneMachineNeedNoKey(String host) {
 		try (Membership first = builder().advertisedHost(host).start();
 				Membership second = builder().seeds(first.myself().uri()).start()) {
-			LoopbackCluster.awaitStatus(first, second.myself().uri(), MemberStatus.ALIVE);
+			await().until(() -> first.member(second.myself().uri()).isPresent());
 			assertThat(this.requestedAddresses).doesNotContain(WILDCARD);
 		}
 	}
@@ -160,7 +159,10 @@ class LoopbackConfinementTests {
 					return Proxy.getInvocationHandler(LoopbackPlatform.INSTANCE)
 						.invoke(LoopbackPlatform.INSTANCE, method, arguments);
 				});
-		return Membership.builder().platform(recording).clusterName(LoopbackCluster.NAME).port(0);
+		return Membership.builder()
+			.platform(recording)
+			.clusterName("confinement-" + ProcessHandle.current().pid())
+			.port(0);
 	}
 
 }
