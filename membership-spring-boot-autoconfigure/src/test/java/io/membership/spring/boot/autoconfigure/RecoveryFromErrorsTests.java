@@ -1,6 +1,11 @@
 package io.membership.spring.boot.autoconfigure;
 
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.InvokeDynamicEntry;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,11 +13,16 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
+import io.membership.Membership;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +43,34 @@ class RecoveryFromErrorsTests {
 		})) {
 			assertThat(instances.awaitProgress()).isEmpty();
 		}
+	}
+
+	/**
+	 * The JVM never repeats the linkage of a concatenation that has failed for lack of
+	 * heap. The compiler option {@code -XDstringConcat=inline} avoids that linkage, but
+	 * javac would ignore the option silently if it no longer knew it.
+	 */
+	@ParameterizedTest
+	@ValueSource(classes = { Membership.class, MembershipAutoConfiguration.class })
+	void noConcatenationIsLinkedAtRunTime(Class<?> classOfModule) throws Exception {
+		Path module = Path.of(classOfModule.getProtectionDomain().getCodeSource().getLocation().toURI());
+		try (FileSystem jar = Files.isDirectory(module) ? null : FileSystems.newFileSystem(module);
+				Stream<Path> files = Files.walk((jar != null) ? jar.getPath("/") : module)) {
+			List<Path> classes = files.filter((file) -> file.toString().endsWith(".class")).toList();
+			assertThat(classes).isNotEmpty();
+			for (Path file : classes) {
+				assertThat(bootstrapClassesOf(file)).as("the bootstrap classes of %s", file)
+					.doesNotContain("java/lang/invoke/StringConcatFactory");
+			}
+		}
+	}
+
+	private static List<String> bootstrapClassesOf(Path classFile) throws IOException {
+		return StreamSupport.stream(ClassFile.of().parse(classFile).constantPool().spliterator(), false)
+			.filter(InvokeDynamicEntry.class::isInstance)
+			.map(InvokeDynamicEntry.class::cast)
+			.map((call) -> call.bootstrap().bootstrapMethod().reference().owner().asInternalName())
+			.toList();
 	}
 
 	@Test
