@@ -79,11 +79,14 @@ class RecoveryFromErrorsTests {
 		Path result = directory.resolve("result");
 		// H2 would not survive the shortages in the same process
 		Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
+		// After an Error in the middle of a reply, H2's driver takes the rest for the
+		// next reply, and can wait forever for more. The library limits such a wait to
+		// 4 s with setNetworkTimeout, which H2 ignores, so the URL sets the same limit.
+		String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/" + this.database + ";NETWORK_TIMEOUT=4000";
 		Process process = new ProcessBuilder(ProcessHandle.current().info().command().orElse("java"), "-Xmx40m",
 				"-Xmn4m", "-XX:MarkSweepDeadRatio=0", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp",
 				System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-				HeapFiller.class.getName(), result.toString(),
-				"jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/" + this.database)
+				HeapFiller.class.getName(), result.toString(), url)
 			.redirectErrorStream(true)
 			.redirectOutput(Path.of("target", "heap-shortages.log").toFile())
 			.start();
