@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * An executor and timer that continues after any error. Its threads start on demand, and
  * end when they are idle. Thread-safe.
  * <p>
- * A submission either throws and has no effect, or its task will run. The JDK's executors
- * do not guarantee that: their threads allocate memory in order to wait, so a full heap
- * ends them, and the queued tasks stay behind. This class waits on a monitor instead.
+ * A submission either throws and has no effect, or its task will run. The threads wait on
+ * a monitor, which needs no heap. The JDK's timer also survives a full heap, but it does
+ * not repeat a task that has failed.
  * <p>
  * A scheduled task that throws an {@link Error} runs again, so it must tolerate a
  * repetition. A task that schedules its successor should do so last.
