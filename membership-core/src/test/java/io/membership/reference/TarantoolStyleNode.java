@@ -64,6 +64,7 @@ final class TarantoolStyleNode {
 
 	private Membership start(int port, MembershipOptions options) {
 		return Membership.builder()
+			.encryption(Encryption.NONE)
 			.platform(LoopbackPlatform.INSTANCE)
 			.advertise(this.host, port)
 			.bindAddress(this.bindAddress)

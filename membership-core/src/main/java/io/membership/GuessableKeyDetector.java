@@ -1,13 +1,11 @@
-package io.membership.support;
+package io.membership;
 
 import java.util.regex.Pattern;
-
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes a passphrase that is very short, or that only says where the real key is.
  */
-public final class GuessableKeyDetector {
+final class GuessableKeyDetector {
 
 	private static final int MIN_LENGTH = 12;
 
@@ -35,12 +33,8 @@ public final class GuessableKeyDetector {
 	private GuessableKeyDetector() {
 	}
 
-	/** Returns why others could guess a passphrase, without quoting it. */
-	public static @Nullable String findProblem(String passphrase) {
-		if (REFERENCE.matcher(passphrase).matches()) {
-			return "It looks like a variable, a file name or another reference that nothing has resolved, so that text itself is the passphrase";
-		}
-		return (passphrase.length() < MIN_LENGTH) ? "It has fewer than " + MIN_LENGTH + " characters" : null;
+	static boolean isGuessable(String passphrase) {
+		return passphrase.length() < MIN_LENGTH || REFERENCE.matcher(passphrase).matches();
 	}
 
 }
