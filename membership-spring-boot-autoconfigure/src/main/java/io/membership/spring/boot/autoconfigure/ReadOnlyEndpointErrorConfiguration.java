@@ -7,6 +7,7 @@ import java.util.Map;
 
 import io.membership.spring.boot.actuate.endpoint.MembershipEndpoint;
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
+import io.membership.spring.boot.actuate.endpoint.MembershipKeysEndpoint;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -42,10 +43,11 @@ import org.springframework.web.util.ServletRequestPathUtils;
 
 /**
  * {@link ManagementContextConfiguration @ManagementContextConfiguration} that adds a
- * helpful error response for write requests to a read-only {@link MembershipEndpoint} or
- * {@link MembershipExclusiveEndpoint}. The response names the property that allows
- * writes. The endpoints cannot send this response themselves, because Spring Boot does
- * not register the write operations of a read-only endpoint.
+ * helpful error response for write requests to a read-only {@link MembershipEndpoint},
+ * {@link MembershipExclusiveEndpoint} or {@link MembershipKeysEndpoint}. The response
+ * names the property that allows writes. The endpoints cannot send this response
+ * themselves, because Spring Boot does not register the write operations of a read-only
+ * endpoint.
  */
 @ManagementContextConfiguration(proxyBeanMethods = false)
 @Conditional(ReadOnlyEndpointErrorConfiguration.OnWritableEndpointCondition.class)
@@ -55,8 +57,10 @@ final class ReadOnlyEndpointErrorConfiguration {
 
 	private static final EndpointId EXCLUSIVE = EndpointId.of("membershipexclusive");
 
+	private static final EndpointId KEYS = EndpointId.of("membershipkeys");
+
 	private static final Map<String, List<EndpointId>> ENDPOINTS_BY_METHOD = Map.of("POST",
-			List.of(MEMBERSHIP, EXCLUSIVE), "DELETE", List.of(MEMBERSHIP));
+			List.of(MEMBERSHIP, EXCLUSIVE, KEYS), "DELETE", List.of(MEMBERSHIP, KEYS));
 
 	/**
 	 * Returns the error body if the request writes to a read-only endpoint, or {@code
@@ -105,6 +109,11 @@ final class ReadOnlyEndpointErrorConfiguration {
 
 		@ConditionalOnAvailableEndpoint(MembershipExclusiveEndpoint.class)
 		static final class ExclusiveAvailable {
+
+		}
+
+		@ConditionalOnAvailableEndpoint(MembershipKeysEndpoint.class)
+		static final class KeysAvailable {
 
 		}
 

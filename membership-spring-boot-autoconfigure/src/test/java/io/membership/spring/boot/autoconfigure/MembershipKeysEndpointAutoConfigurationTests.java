@@ -77,7 +77,6 @@ class MembershipKeysEndpointAutoConfigurationTests {
 			.doesNotHaveBean(MembershipKeysEndpoint.class));
 	}
 
-	/** The manual warns of these settings, and gives this remedy. */
 	@ParameterizedTest
 	@ValueSource(strings = { "access.default=unrestricted", "enabled-by-default=true" })
 	void defaultForAllEndpointsEnablesTheEndpointUnlessItsOwnAccessIsNone(String property) {

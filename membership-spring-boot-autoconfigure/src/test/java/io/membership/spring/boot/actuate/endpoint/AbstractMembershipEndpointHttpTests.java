@@ -66,6 +66,8 @@ abstract class AbstractMembershipEndpointHttpTests {
 			.payload("list", List.of(1, "two")));
 		this.readOnly = application();
 		this.unrestricted = application("management.endpoint.membership.access=unrestricted",
+				"management.endpoints.access.default=unrestricted",
+				"management.endpoints.web.exposure.include=membership,membershipkeys",
 				"management.endpoint.membership.show-values=always");
 		for (ConfigurableApplicationContext application : List.of(this.readOnly, this.unrestricted)) {
 			LoopbackCluster.awaitStatus(application.getBean(Membership.class), uriOf(this.peer), MemberStatus.ALIVE);
@@ -210,6 +212,19 @@ abstract class AbstractMembershipEndpointHttpTests {
 			.expectBody(String.class)
 			.returnResult()
 			.getResponseBody()).doesNotContain("unrestricted");
+	}
+
+	@Test
+	void keysEndpointThatOnlyTheDefaultOpensNamesItsOwnProperty() {
+		client(this.unrestricted).post()
+			.uri("/actuator/membershipkeys")
+			.exchange()
+			.expectStatus()
+			.isEqualTo(405)
+			.expectBody()
+			.jsonPath("$.message")
+			.value(String.class, (message) -> assertThat(message)
+				.contains("management.endpoint.membershipkeys.access=unrestricted"));
 	}
 
 	@Test
