@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import io.micrometer.observation.ObservationPredicate;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -10,9 +11,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.observation.ServerRequestObservationContext;
 import org.springframework.web.reactive.function.server.RouterFunction;
+import org.springframework.web.server.adapter.WebHttpHandlerBuilder;
 
 /**
  * Configures the dashboard in Spring WebFlux applications.
@@ -31,6 +34,17 @@ class ReactiveDashboardConfiguration {
 	@Conditional(OnApplicationPortCondition.class)
 	@Import(ReactiveDashboardRoutesConfiguration.class)
 	static class OnApplicationPort {
+
+		private static final String SECURITY_FILTER = "org.springframework.security.config.annotation.web.reactive"
+				+ ".WebFluxSecurityConfiguration.WebFilterChainFilter";
+
+		@Bean("membership.dashboardAccess")
+		DashboardAccess membershipDashboardAccess(MembershipDashboardProperties properties, BeanFactory beans,
+				Environment environment) {
+			return DashboardAccess.onApplicationPort(properties, beans.containsBean(SECURITY_FILTER),
+					DashboardAccess.usesForwardingHeaders(environment)
+							|| beans.containsBean(WebHttpHandlerBuilder.FORWARDED_HEADER_TRANSFORMER_BEAN_NAME));
+		}
 
 	}
 

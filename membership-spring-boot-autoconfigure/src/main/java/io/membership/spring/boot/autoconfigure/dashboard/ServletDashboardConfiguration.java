@@ -4,6 +4,7 @@ import io.micrometer.observation.ObservationPredicate;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -11,6 +12,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.http.server.observation.ServerRequestObservationContext;
 import org.springframework.web.servlet.function.RouterFunction;
 
@@ -31,6 +33,15 @@ class ServletDashboardConfiguration {
 	@Conditional(OnApplicationPortCondition.class)
 	@Import(ServletDashboardRoutesConfiguration.class)
 	static class OnApplicationPort {
+
+		private static final String SECURITY_FILTER = "springSecurityFilterChain";
+
+		@Bean("membership.dashboardAccess")
+		DashboardAccess membershipDashboardAccess(MembershipDashboardProperties properties, BeanFactory beans,
+				Environment environment) {
+			return DashboardAccess.onApplicationPort(properties, beans.containsBean(SECURITY_FILTER),
+					DashboardAccess.usesForwardingHeaders(environment));
+		}
 
 	}
 

@@ -167,11 +167,11 @@ abstract class AbstractDashboardHttpTests {
 	}
 
 	@Test
-	void canBeServedOnManagementPort() {
+	void followsASeparateManagementPort() {
 		try (StubCluster small = new StubCluster();
 				ConfigurableApplicationContext managed = DashboardApplication.start(this.type, small,
 						"test.needs=actuator,json", "management.server.port=0", "management.server.base-path=/ops",
-						"membership.dashboard.on-management-port=true", ONE_SERVER)) {
+						ONE_SERVER)) {
 			assertThat(send(HttpRequest.newBuilder(URI.create(DashboardApplication.url(managed) + "/membership")))
 				.statusCode()).isEqualTo(404);
 			String management = "http://localhost:" + managed.getEnvironment().getProperty("local.management.port")
@@ -185,6 +185,18 @@ abstract class AbstractDashboardHttpTests {
 				await().until(() -> !stream.events().isEmpty());
 				assertThat(stream.events().get(0).name()).isEqualTo("state");
 			}
+		}
+	}
+
+	@Test
+	void requestThroughAProxyIsRefusedWithTheRemedies() {
+		for (String path : List.of("", "/dashboard.js", "/state", "/events", "/exclusive")) {
+			HttpResponse<String> response = send(HttpRequest.newBuilder(URI.create(this.url + "/membership" + path))
+				.header("Accept", "text/html")
+				.header("X-Forwarded-For", "192.0.2.7"));
+			assertThat(response.statusCode()).as(path).isEqualTo(403);
+			assertThat(response.body()).contains("Spring Security", "management.server.port",
+					"membership.dashboard.allow-remote=true");
 		}
 	}
 
