@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import io.membership.Encryption;
 import io.membership.MemberPayloadChangedEvent;
 import io.membership.MemberUri;
 import io.membership.Membership;
@@ -70,6 +71,7 @@ final class FaultTestNodeProcess {
 				"seeds", "", "snapshot", "", "preload", "off", "transport", "AUTO"))
 			.read(arguments);
 		MembershipBuilder builder = Membership.builder()
+			.encryption(Encryption.NONE)
 			.advertisedHost(settings.text("host").isEmpty() ? null : settings.text("host"))
 			.advertisedPort(settings.number("port"))
 			.transport(MembershipTransport.valueOf(settings.text("transport")))

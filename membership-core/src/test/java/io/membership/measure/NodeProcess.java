@@ -3,6 +3,7 @@ package io.membership.measure;
 import java.io.IOException;
 import java.util.Set;
 
+import io.membership.Encryption;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
@@ -39,6 +40,7 @@ final class NodeProcess {
 
 	static MembershipBuilder builder(boolean extensions, String host, int port) {
 		return Membership.builder()
+			.encryption(Encryption.NONE)
 			.bindAddress(host)
 			.advertisedHost(host)
 			.port(port)
