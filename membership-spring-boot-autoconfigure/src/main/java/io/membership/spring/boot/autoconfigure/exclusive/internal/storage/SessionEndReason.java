@@ -27,6 +27,7 @@ public enum SessionEndReason {
 
 	/**
 	 * The process has been restarted: a newer session with the same URI is being renewed.
+	 * With a loopback URI, both sessions must be known to be on one machine.
 	 */
 	RESTARTED,
 

@@ -1,0 +1,51 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+
+import io.membership.MemberUri;
+import io.membership.net.IpLiterals;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
+
+/**
+ * Tells the loopback networks of machines and containers apart. Each has its own, so a
+ * loopback URI does not identify a process among those that share a database.
+ */
+final class LoopbackNetwork {
+
+	private LoopbackNetwork() {
+	}
+
+	/** Judges a URI by its spelling, because it may be that of another machine. */
+	static boolean contains(String uri) {
+		MemberUri parsed = MemberUri.tryParse(uri);
+		if (parsed == null) {
+			return false;
+		}
+		InetAddress literal = IpLiterals.parse(parsed.host());
+		return (literal != null) ? literal.isLoopbackAddress()
+				: parsed.host().toLowerCase(Locale.ROOT).matches("localhost(\\.localdomain)?");
+	}
+
+	/**
+	 * Returns an id of this process's loopback network, which only Linux can tell. A host
+	 * name alone would not do, because machines and containers can share one. It only
+	 * separates machines that were cloned while they were running.
+	 * @param proc the directory {@code /proc}
+	 */
+	static Optional<String> id(Path proc) {
+		try {
+			return Optional.of(JobDefinition.hash(Files.readString(proc.resolve("sys/kernel/random/boot_id"))
+					+ Files.readSymbolicLink(proc.resolve("self/ns/net"))
+					+ Files.readString(proc.resolve("sys/kernel/hostname"))));
+		}
+		catch (IOException _) {
+			return Optional.empty();
+		}
+	}
+
+}
