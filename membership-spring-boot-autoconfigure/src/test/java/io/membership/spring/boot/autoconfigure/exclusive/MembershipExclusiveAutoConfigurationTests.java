@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.exclusive;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockS
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.AbstractTaskRecovery;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.StubDriver;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
+import io.membership.spring.boot.autoconfigure.internal.node.BeanRenamingPostProcessor;
 import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
@@ -43,6 +45,9 @@ import reactor.core.publisher.Mono;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.aot.BeanInstanceSupplier;
+import org.springframework.beans.factory.support.RegisteredBean;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -118,6 +123,42 @@ class MembershipExclusiveAutoConfigurationTests {
 				assertThat(context.getBean(MembershipExclusiveEndpoint.class).works().works()).isEmpty();
 				Mockito.verifyNoInteractions(untouched);
 			});
+	}
+
+	@Test
+	void applicationWithoutExclusiveJobsDoesNotUseTheDatabaseAfterAotProcessing() {
+		DataSource untouched = Mockito.mock(DataSource.class);
+		withInstanceSuppliers(this.withoutDataSource).withBean(BeanRenamingPostProcessor.class)
+			.withBean(DataSource.class, () -> untouched)
+			.withPropertyValues("management.endpoints.web.exposure.include=*")
+			.run((context) -> {
+				assertThat(context).hasSingleBean(MembershipExclusiveEndpoint.class)
+					.hasSingleBean(HealthIndicator.class)
+					.hasSingleBean(MeterBinder.class);
+				Mockito.verifyNoInteractions(untouched);
+			});
+	}
+
+	@Test
+	void injectedExclusiveWorkNeedsADatabaseAtStartupAfterAotProcessing() {
+		assertStartupFails(withInstanceSuppliers(this.withoutDataSource).withBean(WorkUser.class), "no DataSource");
+	}
+
+	/** Calls the bean methods through suppliers, as the code that AOT generates does. */
+	private static ApplicationContextRunner withInstanceSuppliers(ApplicationContextRunner runner) {
+		return runner.withInitializer((context) -> context.addBeanFactoryPostProcessor((beans) -> {
+			for (String name : beans.getBeanDefinitionNames()) {
+				if (beans.getBeanDefinition(name) instanceof RootBeanDefinition definition
+						&& definition.getFactoryMethodName() != null) {
+					Method method = (Method) RegisteredBean.of(beans, name)
+						.resolveInstantiationDescriptor()
+						.executable();
+					definition.setInstanceSupplier(BeanInstanceSupplier.forFactoryMethod(method.getDeclaringClass(),
+							method.getName(), method.getParameterTypes()));
+				}
+			}
+			beans.clearMetadataCache();
+		}));
 	}
 
 	@Test
@@ -624,6 +665,9 @@ class MembershipExclusiveAutoConfigurationTests {
 		void run() {
 		}
 
+	}
+
+	record WorkUser(ExclusiveWork work) {
 	}
 
 }
