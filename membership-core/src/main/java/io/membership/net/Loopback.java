@@ -30,7 +30,7 @@ public final class Loopback {
 	 */
 	public static boolean isLoopback(String host) {
 		InetAddress literal = IpLiterals.parse((host.contains(":") && !host.startsWith("[")) ? "[" + host + "]" : host);
-		return (literal != null) ? literal.isLoopbackAddress() : host.equalsIgnoreCase("localhost");
+		return (literal != null) ? literal.isLoopbackAddress() : host.matches("(?i)localhost(\\.localdomain)?");
 	}
 
 }

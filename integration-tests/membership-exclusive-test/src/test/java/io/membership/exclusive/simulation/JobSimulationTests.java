@@ -1,8 +1,8 @@
 package io.membership.exclusive.simulation;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +20,7 @@ import io.membership.exclusive.simulation.scenario.SwitchGenerator;
 import io.membership.testsupport.PostgreSqlServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,24 +132,24 @@ class JobSimulationTests {
 		}
 	}
 
-	/** Release 8 did not count a slow database's time toward a lost holder's lease. */
 	@Test
 	@Tag("slow")
-	void failureIsExplainedWithTheFewestFaults() {
-		Simulator release8 = new Simulator(Build.named(release8()), null);
-		Result result = release8.run(parse(lateTakeover("pause:b:200000:1000,")));
+	void failureIsExplainedWithTheFewestFaults(@TempDir Path directory) throws IOException {
+		Simulator faulty = new Simulator(Build.named(FaultyBuild.withLateTakeover(directory)), null);
+		Result result = faulty.run(parse(lateTakeover("pause:b:200000:1000,")));
 		assertThat(result.verdict().broken()).containsOnlyKeys(Promise.TAKEOVER_TIMES);
-		assertThat(release8.explain(result, true)).last()
+		assertThat(faulty.explain(result, true)).last()
 			.asString()
-			.contains(".ci/simulate-jobs " + lateTakeover("") + " build=");
+			.contains("Shortest:  .ci/simulate-jobs ", " faults=lost-host:run-begins:45000:80000 build=");
 	}
 
 	@Test
 	@Tag("slow")
-	void comparisonShowsEqualTracesOrElseTheFigures() throws Exception {
+	void comparisonShowsEqualTracesOrElseTheFigures(@TempDir Path directory) throws Exception {
 		assertThat(compareWith(Build.CURRENT))
 			.containsExactly("The SQL traces are equal in 1 of 1 scenarios, and the logs in 1.");
-		assertThat(compareWith(release8())).anyMatch((line) -> line.startsWith("The SQL traces are equal in 0 of 1"))
+		assertThat(compareWith(FaultyBuild.withLateTakeover(directory)))
+			.anyMatch((line) -> line.startsWith("The SQL traces are equal in 0 of 1"))
 			.anyMatch((line) -> line.startsWith("statements for each run"))
 			.anyMatch((line) -> line.startsWith("missed trigger times"))
 			.anyMatch((line) -> line.startsWith("takeover after lost-host, slow database"));
@@ -162,11 +163,6 @@ class JobSimulationTests {
 	private static String lateTakeover(String furtherFault) {
 		return "timing=1 instances=2 jobs=cron settings= faults=" + furtherFault
 				+ "slow:all:20000:120000:1000,lost-host:run-begins:45000:80000";
-	}
-
-	private static String release8() {
-		return Build.RELEASES.resolve("engines/08-d215952.jar") + File.pathSeparator
-				+ Build.RELEASES.resolve("autoconfigure-d215952.jar");
 	}
 
 	private static List<String> compareWith(String build) throws Exception {

@@ -143,7 +143,7 @@ class ClusterKeyRotationTests {
 		assertThat(step.complete()).isFalse();
 		assertThat(resultOf(first, step)).isEqualTo(new MemberResultDescriptor("applied", null, List.of(OLD, NEW)));
 		assertResult(withOtherTopic, step, "refused", "does not allow");
-		assertResult(withoutMessages, step, "refused", "older version");
+		assertResult(withoutMessages, step, "refused", "only UDP");
 		assertThat(withOtherTopic.encryption().keys()).containsExactly(OLD_KEY);
 		assertRejected(() -> endpoint(first).useOnCluster(NEW, "use", null), "lack the key", uri(withOtherTopic),
 				uri(withoutMessages));

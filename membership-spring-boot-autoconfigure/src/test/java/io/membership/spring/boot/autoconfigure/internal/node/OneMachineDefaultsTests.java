@@ -46,8 +46,8 @@ class OneMachineDefaultsTests {
 	@Test
 	void applicationWithoutASettingTriesThePortsFromTheDefaultOne() {
 		assertThatException().isThrownBy(() -> outsideATest(this::start));
-		assertThat(this.binds.getLast().port()).isEqualTo(3301);
-		assertThat(this.binds.getLast().attempts()).isGreaterThan(1);
+		assertThat(refusedBind().port()).isEqualTo(3301);
+		assertThat(refusedBind().attempts()).isGreaterThan(1);
 	}
 
 	@Test
@@ -62,7 +62,7 @@ class OneMachineDefaultsTests {
 			"seeds=localhost:3301", "encryption.cipher=none", "encryption.key=" + LoopbackCluster.KEY })
 	void ownSettingKeepsTheOnePort(String setting) {
 		assertThatException().isThrownBy(() -> outsideATest(() -> start("membership." + setting)));
-		assertThat(this.binds.getLast()).isEqualTo(new Bind(3301, 1));
+		assertThat(refusedBind()).isEqualTo(new Bind(3301, 1));
 	}
 
 	@Test
@@ -82,6 +82,10 @@ class OneMachineDefaultsTests {
 			OneMachineDefaults.warnIfDefaultPortIsForeign(later);
 			assertThat(output).contains("has not answered this node");
 		}
+	}
+
+	private Bind refusedBind() {
+		return this.binds.stream().filter((bind) -> bind.port() != 0).findFirst().orElseThrow();
 	}
 
 	/** The stack of another thread shows no test framework. */

@@ -1,5 +1,6 @@
 package io.membership.spring.boot.autoconfigure.discovery.internal.retry;
 
+import java.util.Set;
 import java.util.function.Function;
 
 import io.membership.spring.boot.autoconfigure.discovery.internal.ejection.ConnectFailureClassifier;
@@ -15,14 +16,20 @@ import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
 import org.springframework.cloud.client.loadbalancer.reactive.RetryableExchangeFilterFunctionLoadBalancerRetryPolicy;
+import org.springframework.http.HttpMethod;
 
 /**
- * Keeps one call of a {@code WebClient} from being repeated if an instance may have
- * processed it, and its method is not one to repeat. Spring Cloud's policy checks the
- * method after an error status, but not after an exception. All its other decisions stay
- * as they are.
+ * Keeps a {@code POST} or {@code PATCH} of a {@code WebClient} from being repeated if an
+ * instance may have processed it, unless the application has asked for that. Spring
+ * Cloud's policy checks the method after an error status, but not after an exception. All
+ * its other decisions stay as they are.
  */
 final class SingleSendPolicy extends RetryableExchangeFilterFunctionLoadBalancerRetryPolicy {
+
+	/**
+	 * The methods whose repetition can have a second effect (RFC 9110, section 9.2.2).
+	 */
+	private static final Set<HttpMethod> NOT_IDEMPOTENT = Set.of(HttpMethod.POST, HttpMethod.PATCH);
 
 	private volatile boolean mustSendOnce;
 
@@ -65,7 +72,8 @@ final class SingleSendPolicy extends RetryableExchangeFilterFunctionLoadBalancer
 			STARTING.remove();
 			if (policy != null && request.getContext() instanceof RequestDataContext context
 					&& context.getClientRequest() instanceof RequestData data) {
-				policy.mustSendOnce = !policy.canRetryOnMethod(data.getHttpMethod());
+				HttpMethod method = data.getHttpMethod();
+				policy.mustSendOnce = NOT_IDEMPOTENT.contains(method) && !policy.canRetryOnMethod(method);
 			}
 		}
 

@@ -1,14 +1,12 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 
 import io.membership.MemberUri;
-import io.membership.net.IpLiterals;
+import io.membership.net.Loopback;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.schedule.JobDefinition;
 
 /**
@@ -23,12 +21,7 @@ final class LoopbackNetwork {
 	/** Judges a URI by its spelling, because it may be that of another machine. */
 	static boolean contains(String uri) {
 		MemberUri parsed = MemberUri.tryParse(uri);
-		if (parsed == null) {
-			return false;
-		}
-		InetAddress literal = IpLiterals.parse(parsed.host());
-		return (literal != null) ? literal.isLoopbackAddress()
-				: parsed.host().toLowerCase(Locale.ROOT).matches("localhost(\\.localdomain)?");
+		return parsed != null && Loopback.isLoopback(parsed.host());
 	}
 
 	/**

@@ -54,8 +54,7 @@ class SingleSendPolicyTests {
 	void postThatMayHaveBeenSentIsNotRepeated() {
 		this.runner.withPropertyValues("spring.cloud.loadbalancer.retry.max-retries-on-same-service-instance=1")
 			.run((context) -> {
-				for (HttpMethod method : List.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH,
-						HttpMethod.DELETE)) {
+				for (HttpMethod method : List.of(HttpMethod.POST, HttpMethod.PATCH)) {
 					assertThat(attempts(context, method, BROKEN)).as(method.name()).isOne();
 				}
 			});
@@ -95,6 +94,12 @@ class SingleSendPolicyTests {
 					() -> (_) -> new RetryableExchangeFilterFunctionLoadBalancerRetryPolicy(
 							new LoadBalancerProperties()))
 			.run((context) -> assertThat(attempts(context, HttpMethod.POST, BROKEN)).isEqualTo(3));
+	}
+
+	@Test
+	void idempotentMethodsAreStillRepeated() {
+		this.runner.run((context) -> assertThat(List.of(HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.HEAD))
+			.allSatisfy((method) -> assertThat(attempts(context, method, BROKEN)).isGreaterThan(1)));
 	}
 
 	/**
