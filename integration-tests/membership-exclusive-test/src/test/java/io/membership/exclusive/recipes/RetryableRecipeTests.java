@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.dao.TransientDataAccessException;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.test.annotation.DirtiesContext;
@@ -25,8 +24,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests the manual's advice to let {@code @Retryable} include only the exceptions of the
- * system that a job calls. {@link UncheckedIOException} stands for that of a mail server.
+ * Tests {@code @Retryable} on an exclusive method. {@link UncheckedIOException} stands
+ * for the exception of a mail server.
  */
 @SpringBootTest(classes = { JobInfrastructure.class, RetryableRecipeTests.Mails.class })
 @AutoConfigureTestMembership
@@ -45,7 +44,7 @@ class RetryableRecipeTests {
 	@Test
 	void failureOfTheMailServerIsRetried() {
 		await().until(() -> {
-			this.mails.sendAsAdvised(() -> {
+			this.mails.send(() -> {
 				if (this.tries.incrementAndGet() == 1) {
 					throw new UncheckedIOException(new IOException("The mail server is busy"));
 				}
@@ -57,14 +56,8 @@ class RetryableRecipeTests {
 
 	@Test
 	void formerHolderDoesNotRetry() {
-		loseTheLeaseDuring(this.mails::sendAsAdvised);
+		loseTheLeaseDuring(this.mails::send);
 		assertThat(this.tries).hasValue(1);
-	}
-
-	@Test
-	void formerHolderRetriesIfASuperclassOfLeaseLostExceptionIsIncluded() {
-		loseTheLeaseDuring(this.mails::sendWithTransientExceptions);
-		assertThat(this.tries).hasValue(4);
 	}
 
 	private void loseTheLeaseDuring(Consumer<Runnable> job) {
@@ -82,16 +75,9 @@ class RetryableRecipeTests {
 	static class Mails {
 
 		@Exclusive("mails")
-		@Retryable(includes = UncheckedIOException.class, delay = 0)
+		@Retryable(delay = 0)
 		@Transactional
-		void sendAsAdvised(Runnable mail) {
-			mail.run();
-		}
-
-		@Exclusive("mails")
-		@Retryable(includes = TransientDataAccessException.class, delay = 0)
-		@Transactional
-		void sendWithTransientExceptions(Runnable mail) {
+		void send(Runnable mail) {
 			mail.run();
 		}
 

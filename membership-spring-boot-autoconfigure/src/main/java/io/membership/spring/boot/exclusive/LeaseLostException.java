@@ -8,7 +8,9 @@ import org.springframework.dao.ConcurrencyFailureException;
  * {@code TRUNCATE} and other DDL statements on MySQL and MariaDB.
  * <p>
  * It is also thrown for any exception of a run that has exceeded its
- * {@linkplain Exclusive#timeLimit() time limit}. That exception is then the cause.
+ * {@linkplain Exclusive#timeLimit() time limit}. That exception is then the cause. A
+ * retry of an exclusive method, as by {@code @Retryable}, gets this exception instead of
+ * calling the method if the lock is lost or the time limit has passed.
  * <p>
  * This class does not extend {@code TransactionException}, because Spring would not roll
  * back after an exception of that type.

@@ -10,12 +10,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import javax.sql.DataSource;
-
 import com.zaxxer.hikari.pool.ProxyConnection;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.ExclusiveRuntimeHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.JdbcExclusiveWork;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
@@ -28,9 +27,11 @@ import io.membership.spring.boot.exclusive.Exclusive;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 import io.membership.spring.boot.exclusive.Heir;
 import io.membership.spring.boot.exclusive.Lease;
+import io.membership.spring.boot.exclusive.LeaseLostException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.annotation.RequestScope;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
@@ -371,6 +373,43 @@ class MembershipExclusiveAutoConfigurationTests {
 		});
 	}
 
+	@Test
+	void formerHolderDoesNotRetryAfterItsRefusedCommit() {
+		assertTriedOnce(() -> this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1"));
+	}
+
+	@Test
+	void runBeyondItsTimeLimitDoesNotRetry() {
+		assertTriedOnce(() -> {
+			((ExclusiveRun) Lease.current()).expire();
+			throw new IllegalStateException("Interrupted");
+		});
+	}
+
+	private void assertTriedOnce(Runnable mail) {
+		this.runner.withUserConfiguration(RetriedMails.class).run((context) -> {
+			AtomicInteger tries = new AtomicInteger();
+			assertThatExceptionOfType(LeaseLostException.class)
+				.isThrownBy(() -> context.getBean(RetriedMails.class).send(() -> {
+					tries.incrementAndGet();
+					mail.run();
+				}));
+			assertThat(tries).hasValue(1);
+		});
+	}
+
+	@Test
+	void firstTryOfANestedCallProceedsAfterTheLockIsLost() {
+		this.runner.withUserConfiguration(RetriedMails.class).run((context) -> {
+			AtomicInteger tries = new AtomicInteger();
+			context.getBean(ExclusiveWork.class).run("mails", (lease) -> {
+				((ExclusiveRun) lease).refused();
+				context.getBean(RetriedMails.class).sendWithoutATransaction(tries::incrementAndGet);
+			});
+			assertThat(tries).hasValue(1);
+		});
+	}
+
 	@ParameterizedTest
 	@ValueSource(classes = { LifecycleCollector.class, DisposableCollector.class, BeanCollector.class,
 			RequestScopedManager.class })
@@ -580,6 +619,24 @@ class MembershipExclusiveAutoConfigurationTests {
 
 		int calls() {
 			return this.calls;
+		}
+
+	}
+
+	@EnableResilientMethods
+	static class RetriedMails {
+
+		@Exclusive("mails")
+		@Retryable(delay = 0)
+		@Transactional
+		public void send(Runnable mail) {
+			mail.run();
+		}
+
+		@Exclusive("mails")
+		@Retryable(delay = 0)
+		public void sendWithoutATransaction(Runnable mail) {
+			mail.run();
 		}
 
 	}
