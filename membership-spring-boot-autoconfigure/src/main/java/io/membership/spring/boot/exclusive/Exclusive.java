@@ -34,8 +34,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code false}, or the job is {@link #resumable()}. A run that throws an exception of
  * its own is recorded as failed and is not repeated.
  * <p>
- * Only transactions count as commits. A repeated run sends its emails and HTTP calls
- * again, so give them an idempotency key, such as the ID of a committed row.
+ * Only transactions count as commits. If a job's recent runs have completed and none has
+ * committed a transaction, a run without a commit may still have done its work, so it is
+ * not repeated for that reason. A repeated run sends its emails and HTTP calls again, so
+ * give them an idempotency key, such as the ID of a committed row.
  * <p>
  * An unscheduled call is recorded and reported like any run, but is never repeated. If it
  * throws an exception before its first commit, it has failed, whatever the cause, unless
@@ -126,8 +128,8 @@ public @interface Exclusive {
 
 	/**
 	 * Whether an interrupted run may be repeated even though it has committed
-	 * transactions. Set this attribute if the job finds its remaining work in the
-	 * database, or is idempotent.
+	 * transactions, or its job works without them. Set this attribute if the job finds
+	 * its remaining work in the database, or is idempotent.
 	 * @return {@code true} to repeat such a run
 	 */
 	boolean resumable() default false;
