@@ -314,7 +314,7 @@ class JobChangeIntegrationTests extends AbstractJobInstanceTests {
 				+ "stay incomplete. See docs/exclusive.md#writes-that-are-not-fenced in the membership manual.";
 		assertThat(output).containsOnlyOnce(advice);
 		only.triggerScheduledTasks();
-		assertThat(output).contains("its writes can happen twice. " + advice);
+		assertThat(output).contains("had no transaction protected by that lock").containsOnlyOnce(advice);
 	}
 
 	@Test
