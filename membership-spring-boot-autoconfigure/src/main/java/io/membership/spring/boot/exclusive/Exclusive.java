@@ -53,6 +53,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  * <li>A {@code cron} job runs once for each {@linkplain Lease#triggerTime() trigger
  * time}. As in Spring, a time that passes during the job's own run is skipped.</li>
+ * <li>A daily time that daylight saving time repeats runs once. One that it skips is
+ * caught up when the clocks change.</li>
  * <li>If a method is also {@code @Async}, or mixes {@code cron} with another schedule,
  * its calls count as unscheduled. With {@code cron}, such a method needs {@code catchUp =
  * false}, and cannot have {@code keepLock = false}.</li>

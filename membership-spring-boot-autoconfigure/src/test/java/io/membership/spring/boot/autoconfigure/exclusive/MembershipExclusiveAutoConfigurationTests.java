@@ -213,9 +213,10 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
-	void warnsAboutACronTimeInTheDaylightSavingChangeover(CapturedOutput output) {
+	void warnsAboutACronTimeInTheDaylightSavingChangeoverOnlyWithoutCatchUps(CapturedOutput output) {
 		this.runner.withUserConfiguration(NightlyJob.class)
-			.run((context) -> assertThat(output).containsOnlyOnce("method=NightlyJob.run")
+			.run((context) -> assertThat(output).containsOnlyOnce("method=NightlyJob.")
+				.contains("method=NightlyJob.runOnTime")
 				.contains("cron='0 30 2 * * *' zone=Europe/Berlin"));
 	}
 
@@ -718,6 +719,11 @@ class MembershipExclusiveAutoConfigurationTests {
 
 		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin")
 		@Scheduled(cron = "0 30 2 * * *", zone = "UTC")
+		@Exclusive(value = "punctual", catchUp = false)
+		void runOnTime() {
+		}
+
+		@Scheduled(cron = "0 30 2 * * *", zone = "Europe/Berlin")
 		@Exclusive("nightly")
 		void run() {
 		}
