@@ -11,16 +11,16 @@ import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.Exclus
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job's row that has this process's cron expression in another time zone, and a run.
- * The row keeps the zone of its latest run, so that a process whose clocks are behind
- * does not run the same date and time of day again.
+ * Compares a job's cron schedule with its row, if the two differ only in the time zone.
+ * The row keeps the zone of the latest run, so that a process whose clocks are behind can
+ * skip the same date and time of day.
  *
  * @param ran the trigger time of the latest run
  */
-record OtherZone(CronSchedule cron, ZoneId own, ZoneId stored, long ran) {
+record ZoneDifference(CronSchedule cron, ZoneId own, ZoneId stored, long ran) {
 
 	/** Returns {@code null} unless the schedules differ in their zone alone. */
-	static @Nullable OtherZone of(JobDefinition job, @Nullable JobRow row) {
+	static @Nullable ZoneDifference of(JobDefinition job, @Nullable JobRow row) {
 		RunRecord last = (row != null) ? row.history().last() : null;
 		String stored = (row != null) ? row.schedule() : null;
 		if (last == null || stored == null || job.caller() != null || !(job.schedule() instanceof CronSchedule cron)) {
@@ -31,9 +31,9 @@ record OtherZone(CronSchedule cron, ZoneId own, ZoneId stored, long ran) {
 			return null;
 		}
 		try {
-			return new OtherZone(cron, ZoneId.of(zone(own)), ZoneId.of(zone(stored)), last.trigger().time());
+			return new ZoneDifference(cron, ZoneId.of(zone(own)), ZoneId.of(zone(stored)), last.trigger().time());
 		}
-		catch (DateTimeException ex) {
+		catch (DateTimeException _) {
 			// A newer JDK may know more zones
 			return null;
 		}
@@ -44,23 +44,27 @@ record OtherZone(CronSchedule cron, ZoneId own, ZoneId stored, long ran) {
 	}
 
 	/** Whether the latest run fits only this process's zone. */
-	boolean hasRunHere() {
+	boolean hasRunInOwnZone() {
 		return isTriggerTime(this.ran) && !isTriggerTime(counterpart());
 	}
 
 	/** Whether the latest run fits only the stored zone. */
-	boolean hasRunThere() {
+	boolean hasRunInStoredZone() {
 		return !isTriggerTime(this.ran) && isTriggerTime(counterpart());
 	}
 
 	/** Returns this process's next trigger time if it repeats the latest run, or 0. */
 	long repetition() {
-		return (hasRunThere() && this.cron.times().next(this.ran) == counterpart()) ? counterpart() : 0;
+		return (hasRunInStoredZone() && this.cron.times().next(this.ran) == counterpart()) ? counterpart() : 0;
 	}
 
-	/** Returns when the clocks here show what those there showed at the latest run. */
+	/** Returns when this process's zone has the local time of the latest run. */
 	private long counterpart() {
-		return Instant.ofEpochMilli(this.ran).atZone(this.stored).withZoneSameLocal(this.own).toInstant().toEpochMilli();
+		return Instant.ofEpochMilli(this.ran)
+			.atZone(this.stored)
+			.withZoneSameLocal(this.own)
+			.toInstant()
+			.toEpochMilli();
 	}
 
 	private boolean isTriggerTime(long time) {
