@@ -72,8 +72,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  * <li>After a failover, such a method can run before its {@code fixedDelay} or {@code
  * fixedRate} has passed, because the new holder follows its own timer.</li>
- * <li>Each call is a separate run. A crash between two calls is not noticed, so put a
- * loop inside the exclusive method.</li>
+ * <li>Each call is a separate run. If the process crashes before the method returns, its
+ * last run is recorded as interrupted, and is repeated only if it is resumable or was the
+ * unfinished first call. The other instances know the method's state from the last
+ * renewal of the lease, so they can misjudge a crash within a second of the method's
+ * first call or of its return.</li>
  * <li>A cron time counts as missed unless the method ran at that time, with or without
  * calling the job.</li>
  * <li>A shutdown waits for the method's remaining calls, unless the job is
