@@ -13,6 +13,7 @@ import io.membership.exclusive.simulation.Simulation.Result;
 import io.membership.exclusive.simulation.check.Promise;
 import io.membership.exclusive.simulation.coverage.Coverage;
 import io.membership.exclusive.simulation.journal.Journal;
+import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.scenario.Scenario;
 import io.membership.exclusive.simulation.scenario.ScenarioGenerator;
 import io.membership.exclusive.simulation.scenario.ScenarioPlan;
@@ -71,6 +72,19 @@ class JobSimulationTests {
 		assertThat(result.journal().rowsOf("stoppable")).filteredOn((row) -> row.trigger() == 45_000)
 			.map((row) -> row.isCompleted() ? row.outcome() : row.reason())
 			.containsExactly("stopped", "stopped", "stopped", "completed");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void crashBetweenTwoCallsOfALoopIsReported(int instances) {
+		Result result = runAndVerify(this.onH2, parse("timing=1 instances=" + instances
+				+ " jobs=loop settings= faults=hang:run-begins:40000:3000,kill:before-run-start:45000:60000"));
+		assertThat(result.journal().rowsOf("loop")).filteredOn((row) -> row.trigger() == 44_000)
+			.last()
+			.matches((row) -> row.hasReason("holder-gone"));
+		assertThat(result.journal().runsOf("loop")).filteredOn((run) -> run.trigger == 44_000)
+			.singleElement()
+			.matches((run) -> run.result == Run.Result.DONE);
 	}
 
 	@Test

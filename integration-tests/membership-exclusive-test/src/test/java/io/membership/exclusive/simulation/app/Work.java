@@ -9,6 +9,7 @@ import io.membership.exclusive.simulation.journal.Run;
 import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.JobKind.Trait;
 import io.membership.exclusive.simulation.scenario.Point;
+import io.membership.exclusive.simulation.scenario.Setting;
 import io.membership.spring.boot.exclusive.Lease;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -38,6 +39,10 @@ record Work(Host host, JdbcTemplate jdbc, TransactionTemplate transactions) {
 	private boolean runSteps(Run run, Lease lease) {
 		boolean checksLease = run.job.has(Trait.CHECKS_LEASE);
 		SplittableRandom random = this.host.journal().scenario.random(run.lock + run.trigger);
+		if (run.job == JobKind.CRON && this.host.journal().scenario.has(Setting.NO_TRANSACTION)) {
+			sleep(random.nextLong(run.job.stepMillis()));
+			return true;
+		}
 		for (int done = checksLease ? committedSteps(run) : 0; done < run.job.steps(); done++) {
 			if (checksLease && !isValid(run, lease)) {
 				return false;

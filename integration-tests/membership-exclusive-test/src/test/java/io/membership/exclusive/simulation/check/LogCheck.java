@@ -39,6 +39,7 @@ record LogCheck(Journal journal, Verdict verdict) {
 		return !this.journal.isCalm(line.time(), line.time())
 				|| WARNING_JOBS.stream().anyMatch((job) -> line.names(job.lock()))
 				|| (this.journal.scenario.has(Setting.NO_HISTORY) && line.time() <= line.instance().readyAt)
+				|| (this.journal.scenario.has(Setting.NO_TRANSACTION) && line.text().contains("had no transaction"))
 				// A job can wait for the only thread beyond its next trigger time
 				|| (this.journal.scenario.has(Setting.ONE_THREAD) && line.text().matches(".*(missed|overdue).*"));
 	}

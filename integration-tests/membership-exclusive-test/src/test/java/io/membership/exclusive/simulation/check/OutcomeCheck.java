@@ -105,7 +105,8 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 			case "no-connection" -> hasThrown && mayHaveLostConnection(run);
 			case "time-limit" -> run.hasExpiredAt(run.until() + 10);
 			// An instance that keeps running stores the real outcome
-			case "holder-gone" -> hasEndedBeforeRecovery(run) || mayReuseRows() || isTakenForLost(run);
+			case "holder-gone" ->
+				hasEndedBeforeRecovery(run) || mayReuseRows() || isTakenForLost(run) || seemsToEndInLoop(run);
 			default -> false;
 		};
 	}
@@ -148,6 +149,16 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 							&& line.text().contains("has lost a run"));
 	}
 
+	/** The others know only from a session's last renewal whether its loop had ended. */
+	private boolean seemsToEndInLoop(Run run) {
+		return this.job.has(Trait.HAS_CALLER) && this.journal.tenure(run.lock, run.epoch, run.begin)
+			.map((tenure) -> tenure.session.endedAt())
+			.filter((endedAt) -> endedAt != Journal.NEVER
+					&& (this.job == JobKind.LOOP || this.journal.lastRenewal(run.instance, endedAt) >= run.until())
+					&& !this.journal.isCalm(run.begin, run.until() + STORE_MILLIS))
+			.isPresent();
+	}
+
 	/** A later run may have reused the row before the former holder has returned. */
 	private boolean mayReuseRows() {
 		return this.journal.scenario.has(Setting.SHORT_HISTORY);
@@ -163,7 +174,8 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 		long usedRetries = earlier.stream().filter((each) -> !mayBeHandover(each)).count();
 		boolean hasRetry = usedRetries < 1 || mayBeHandover(row);
 		boolean surelyHasRetry = earlier.stream().allMatch(this::isHandover) || isHandover(row);
-		boolean isSafe = !row.isCommitted() || this.job.has(Trait.RESUMABLE)
+		boolean hasDoneNothing = !row.isCommitted() && !isKnownToLackTransactions(upToRow);
+		boolean isSafe = hasDoneNothing || this.job.has(Trait.RESUMABLE)
 				|| row.hasReason("stopped", "stopped-for-shutdown");
 		boolean isRepeatable = row.isInterrupted() && !row.hasReason("time-limit") && isSafe && hasRetry
 				&& this.job != JobKind.NO_CATCH_UP && !this.job.schedule().isUnscheduled();
@@ -176,7 +188,7 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 			.isPresent() && next.epoch() != row.epoch();
 		if (next.attempt() > 1) {
 			boolean wasRepeatable = wasOrphan && usedRetries < 1 && this.job != JobKind.NO_CATCH_UP
-					&& !this.job.schedule().isUnscheduled() && (!row.isCommitted() || this.job.has(Trait.RESUMABLE));
+					&& !this.job.schedule().isUnscheduled() && (hasDoneNothing || this.job.has(Trait.RESUMABLE));
 			this.verdict.require(Promise.TABLE_OF_FAILURES, (isRepeatable || wasRepeatable)
 					&& next.trigger() == row.trigger() && next.attempt() == row.attempt() + 1, next, "repeats", row);
 		}
@@ -191,6 +203,11 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 		else if (row.isInterrupted()) {
 			verifyWarning(row);
 		}
+	}
+
+	private boolean isKnownToLackTransactions(List<RunRow> upToRow) {
+		return this.job == JobKind.CRON && this.journal.scenario.has(Setting.NO_TRANSACTION)
+				&& upToRow.subList(0, upToRow.size() - 1).stream().anyMatch(RunRow::isCompleted);
 	}
 
 	/** Returns whether a run has stopped for another instance, which uses no retry. */

@@ -49,6 +49,8 @@ public enum Promise {
 	INTERVAL_COUNTS_FROM_LAST_RUN(Source.JOBS, "schedules",
 			"A fixed delay or rate counts from the last recorded run on any instance."),
 
+	NO_BURST_AFTER_A_PAUSE(Source.JOBS, "schedules", "After a pause, a fixed rate runs once for its missed times."),
+
 	INVALID_LEASE_STOPS_THE_JOB(Source.JOBS, "long-jobs",
 			"Lease.isValid() is false once the lease is lost, or a shutdown leaves the job to another instance."),
 

@@ -124,6 +124,25 @@ record ScheduleCheck(Journal journal, Verdict verdict, JobKind job) {
 						|| this.journal.incidents.any(last.started() - 15_000, row.started() + 15_000,
 								(incident) -> incident.size != 0 || incident.kind == FaultKind.PAUSE),
 				row, "follows", last);
+		if (isRate && followsOnlyAPause(last, row)) {
+			this.verdict.require(Promise.NO_BURST_AFTER_A_PAUSE,
+					row.started() >= from + schedule.period() - SKEW_MILLIS, row, "follows", last);
+		}
+	}
+
+	/** Other faults and a busy thread also delay calls, which Spring makes up for. */
+	private boolean followsOnlyAPause(RunRow last, RunRow row) {
+		List<Incident> incidents = this.journal.incidents.stream()
+			.filter((incident) -> incident.overlaps(last.started() - Journal.RECOVERY_MILLIS, row.started()))
+			.toList();
+		if (incidents.size() != 1 || this.journal.scenario.has(Setting.ONE_THREAD)
+				|| this.journal.instances.stream().anyMatch((instance) -> instance.version.isRelease())) {
+			return false;
+		}
+		Incident pause = incidents.getFirst();
+		long period = this.job.schedule().period();
+		return pause.kind == FaultKind.PAUSE && pause.until - pause.from >= period && last.started() >= pause.until
+				&& last.started() < pause.until + CATCH_UP_MILLIS && row.started() < last.started() + period / 2;
 	}
 
 	/** Returns whether a fault may have delayed an instance that kept running. */

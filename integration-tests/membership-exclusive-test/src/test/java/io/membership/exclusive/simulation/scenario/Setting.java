@@ -15,6 +15,12 @@ public enum Setting {
 	/** The history keeps only a few runs of a job, so their rows are reused. */
 	SHORT_HISTORY,
 
+	/**
+	 * The job {@link JobKind#CRON} has no transaction, like one that only sends mails. No
+	 * seed chooses this setting.
+	 */
+	NO_TRANSACTION,
+
 	/** The instances begin with the latest release, instead of the build under test. */
 	BEGINS_WITH_RELEASE,
 
