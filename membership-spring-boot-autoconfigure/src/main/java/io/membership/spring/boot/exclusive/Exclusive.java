@@ -73,8 +73,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the scheduled method once more, so whatever else that method does happens again.
  * <ul>
  * <li>After a failover, such a method can run before its {@code fixedDelay} or {@code
- * fixedRate} has passed, because the new holder follows its own timer. After a
- * pause, it runs for each time of its {@code fixedRate} that has passed.</li>
+ * fixedRate} has passed, because the new holder follows its own timer. After a pause, it
+ * runs for each time of its {@code fixedRate} that has passed.</li>
  * <li>Each call is a separate run. If the process crashes before the method returns, its
  * last run is recorded as interrupted, and is repeated only if it is resumable or was the
  * unfinished first call. The other instances know the method's state from the last

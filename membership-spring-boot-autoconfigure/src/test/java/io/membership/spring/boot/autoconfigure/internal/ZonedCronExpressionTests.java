@@ -27,8 +27,10 @@ class ZonedCronExpressionTests {
 		ZoneOffsetTransition first = zone.getRules().nextTransition(Instant.parse("2024-01-01T00:00:00Z"));
 		for (ZoneOffsetTransition change : List.of(first, zone.getRules().nextTransition(first.getInstant()))) {
 			for (int minutes = 0; minutes < 24 * 60; minutes += 30) {
-				assertDaily(new ZonedCronExpression(
-						CronExpression.parse("0 %d %d * * *".formatted(minutes % 60, minutes / 60)), zone), change);
+				assertDaily(
+						new ZonedCronExpression(
+								CronExpression.parse("0 %d %d * * *".formatted(minutes % 60, minutes / 60)), zone),
+						change);
 			}
 		}
 	}
@@ -45,8 +47,9 @@ class ZonedCronExpressionTests {
 			.map(ZonedDateTime::toInstant)
 			.toList();
 		assertThat(times).as("%s at %s", daily, change)
-			.allMatch((time) -> calls.contains(time) != time
-				.equals(daily.movedTime(time.minus(Duration.ofHours(1)), time)),
+			.allMatch(
+					(time) -> calls.contains(time) != time
+						.equals(daily.movedTime(time.minus(Duration.ofHours(1)), time)),
 					"is either called by Spring or caught up");
 	}
 
