@@ -376,7 +376,9 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@Test
 	void formerHolderDoesNotRetryAfterItsRefusedCommit() {
-		assertTriedOnce(() -> this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1"));
+		assertTriedOnce(
+				() -> CompletableFuture.runAsync(() -> this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1"))
+					.join());
 	}
 
 	@Test

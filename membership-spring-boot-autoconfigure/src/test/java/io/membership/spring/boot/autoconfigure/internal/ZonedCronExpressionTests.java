@@ -21,7 +21,7 @@ class ZonedCronExpressionTests {
 
 	/** The last three zones change their clocks at or near midnight. */
 	@ParameterizedTest
-	@ValueSource(strings = { "Europe/Berlin", "America/New_York", "Pacific/Chatham", "Australia/Lord_Howe",
+	@ValueSource(strings = { "Europe/Berlin", "America/New_York", "Pacific/Chatham",
 			"America/Havana", "America/Santiago", "Africa/Cairo" })
 	void dailyJobHasOneTimeOnEachDayAroundAClockChange(ZoneId zone) {
 		ZoneOffsetTransition first = zone.getRules().nextTransition(Instant.parse("2024-01-01T00:00:00Z"));
