@@ -78,11 +78,11 @@ class JobSimulationTests {
 	@ValueSource(ints = { 1, 2 })
 	void crashBetweenTwoCallsOfALoopIsReported(int instances) {
 		Result result = runAndVerify(this.onH2, parse("timing=1 instances=" + instances
-				+ " jobs=loop settings= faults=hang:run-begins:40000:3000,kill:before-run-start:45000:60000"));
-		assertThat(result.journal().rowsOf("loop")).filteredOn((row) -> row.trigger() == 44_000)
+				+ " jobs=loop settings= faults=hang:run-begins:60000:3000,kill:before-run-start:65000:60000"));
+		assertThat(result.journal().rowsOf("loop")).filteredOn((row) -> row.trigger() == 64_000)
 			.last()
 			.matches((row) -> row.hasReason("holder-gone"));
-		assertThat(result.journal().runsOf("loop")).filteredOn((run) -> run.trigger == 44_000)
+		assertThat(result.journal().runsOf("loop")).filteredOn((run) -> run.trigger == 64_000)
 			.singleElement()
 			.matches((run) -> run.result == Run.Result.DONE);
 	}

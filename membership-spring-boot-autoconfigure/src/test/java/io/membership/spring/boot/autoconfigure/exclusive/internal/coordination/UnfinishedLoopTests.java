@@ -35,6 +35,17 @@ class UnfinishedLoopTests extends AbstractJobProcessTests {
 	}
 
 	@Test
+	void crashIsReportedAlthoughItsSessionIsDeletedBeforeTheJobIsKnown() {
+		call(InterruptedRunPolicy.DEFAULT, JobProcess.NOTHING);
+		this.process.heartbeat().loseSession();
+		this.database.advance(60_000);
+		JobProcess next = start().heartbeat().heartbeat();
+		assertThat(this.database.number("SELECT COUNT(*) FROM MEMBERSHIP_SESSION")).isOne();
+		next.hourlyJob(LOCK);
+		assertThat(outcomes()).containsExactly("interrupted");
+	}
+
+	@Test
 	void onlyOneOfTwoProcessesReportsTheCrash() {
 		call(InterruptedRunPolicy.DEFAULT, JobProcess.NOTHING);
 		JobProcess first = startPerRun();
