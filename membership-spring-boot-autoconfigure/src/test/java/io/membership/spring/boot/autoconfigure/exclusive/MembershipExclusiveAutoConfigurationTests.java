@@ -390,7 +390,7 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	private void assertTriedOnce(Runnable mail) {
-		this.runner.withUserConfiguration(RetriedMails.class).run((context) -> {
+		this.runner.withUserConfiguration(Scheduling.class, RetriedMails.class).run((context) -> {
 			AtomicInteger tries = new AtomicInteger();
 			assertThatExceptionOfType(LeaseLostException.class)
 				.isThrownBy(() -> context.getBean(RetriedMails.class).send(() -> {
@@ -403,7 +403,7 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@Test
 	void firstTryOfANestedCallProceedsAfterTheLockIsLost() {
-		this.runner.withUserConfiguration(RetriedMails.class).run((context) -> {
+		this.runner.withUserConfiguration(Scheduling.class, RetriedMails.class).run((context) -> {
 			AtomicInteger tries = new AtomicInteger();
 			context.getBean(ExclusiveWork.class).run("mails", (lease) -> {
 				((ExclusiveRun) lease).refused();
