@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 
 import com.zaxxer.hikari.pool.ProxyConnection;
 import io.membership.Membership;
@@ -376,24 +377,24 @@ class MembershipExclusiveAutoConfigurationTests {
 
 	@Test
 	void formerHolderDoesNotRetryAfterItsRefusedCommit() {
-		assertTriedOnce(
+		assertTriedOnce(RetriedMails::send,
 				() -> CompletableFuture.runAsync(() -> this.jdbc.update("UPDATE MEMBERSHIP_WORK SET EPOCH = EPOCH + 1"))
 					.join());
 	}
 
 	@Test
 	void runBeyondItsTimeLimitDoesNotRetry() {
-		assertTriedOnce(() -> {
+		assertTriedOnce(RetriedMails::sendWithoutATransaction, () -> {
 			((ExclusiveRun) Lease.current()).expire();
 			throw new IllegalStateException("Interrupted");
 		});
 	}
 
-	private void assertTriedOnce(Runnable mail) {
+	private void assertTriedOnce(BiConsumer<RetriedMails, Runnable> method, Runnable mail) {
 		this.runner.withUserConfiguration(Scheduling.class, RetriedMails.class).run((context) -> {
 			AtomicInteger tries = new AtomicInteger();
 			assertThatExceptionOfType(LeaseLostException.class)
-				.isThrownBy(() -> context.getBean(RetriedMails.class).send(() -> {
+				.isThrownBy(() -> method.accept(context.getBean(RetriedMails.class), () -> {
 					tries.incrementAndGet();
 					mail.run();
 				}));

@@ -19,10 +19,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests for {@link ZonedCronExpression}. */
 class ZonedCronExpressionTests {
 
-	/** The last three zones change their clocks at or near midnight. */
+	/** The last three zones change their clocks at midnight. */
 	@ParameterizedTest
-	@ValueSource(strings = { "Europe/Berlin", "America/New_York", "Pacific/Chatham",
-			"America/Havana", "America/Santiago", "Africa/Cairo" })
+	@ValueSource(strings = { "Europe/Berlin", "America/New_York", "Pacific/Chatham", "America/Havana",
+			"America/Santiago", "Africa/Cairo" })
 	void dailyJobHasOneTimeOnEachDayAroundAClockChange(ZoneId zone) {
 		ZoneOffsetTransition first = zone.getRules().nextTransition(Instant.parse("2024-01-01T00:00:00Z"));
 		for (ZoneOffsetTransition change : List.of(first, zone.getRules().nextTransition(first.getInstant()))) {

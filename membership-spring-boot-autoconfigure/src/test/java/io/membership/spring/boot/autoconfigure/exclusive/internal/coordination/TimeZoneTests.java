@@ -36,10 +36,15 @@ class TimeZoneTests extends AbstractJobProcessTests {
 
 	@Test
 	void runningProcessSkipsTheSameLocalTimeAlthoughItHadStoredItsZone() {
-		ExclusiveJob first = this.ahead.cronJob(LOCK, DAILY, AHEAD);
-		ExclusiveJob job = this.behind.cronJob(LOCK, DAILY, ZoneOffset.UTC);
-		assertThat(this.database.texts("SELECT SCHEDULE FROM MEMBERSHIP_JOB")).contains("cron " + DAILY + " Z");
-		runAheadAndStop(first);
+		String inFiveSeconds = "5 0 13 * * *";
+		ExclusiveJob first = this.ahead.cronJob(LOCK, inFiveSeconds, AHEAD);
+		ExclusiveJob job = this.behind.cronJob(LOCK, inFiveSeconds, ZoneOffset.UTC);
+		this.database.advance(5000);
+		this.behind.heartbeat();
+		this.ahead.heartbeat();
+		assertThat(this.database.texts("SELECT SCHEDULE FROM MEMBERSHIP_JOB")).contains("cron " + inFiveSeconds + " Z");
+		assertThat(this.ahead.run(first)).isTrue();
+		this.ahead.heartbeat().coordinator.close();
 		advance(1, this.behind);
 		assertThat(job.needsLock(JobCall.of(job, InterruptedRunPolicy.NEVER), true)).isFalse();
 		assertThat(this.behind.run(job)).isFalse();
