@@ -3,7 +3,7 @@ package io.membership.spring.boot.autoconfigure;
 import io.membership.spring.boot.autoconfigure.internal.BeforeOrAfterNodeLifecycle;
 
 /** A lifecycle bean that runs the given actions in its phase. */
-final class ActionLifecycle extends BeforeOrAfterNodeLifecycle {
+public final class ActionLifecycle extends BeforeOrAfterNodeLifecycle {
 
 	private final Runnable onStart;
 
@@ -15,7 +15,7 @@ final class ActionLifecycle extends BeforeOrAfterNodeLifecycle {
 		this.onStop = onStop;
 	}
 
-	static ActionLifecycle onStop(int phase, Runnable action) {
+	public static ActionLifecycle onStop(int phase, Runnable action) {
 		return new ActionLifecycle(phase, () -> {
 		}, action);
 	}

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.spring.boot.autoconfigure.ActionLifecycle;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
@@ -26,6 +27,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
@@ -122,6 +124,38 @@ class OwnerOnlyJobRegistryTests {
 				context.addApplicationListener(new DrainListener(() -> grants.add(role.isGranted())));
 			});
 		assertThat(grants).containsExactly(false);
+	}
+
+	@Test
+	void shardsMoveWhileTheLeaveWaitsForARolesListener() {
+		CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+		CompletableFuture<Membership> node = new CompletableFuture<>();
+		List<String> kept = new CopyOnWriteArrayList<>();
+		Runnable afterTheLeavesPhase = () -> {
+			try {
+				await().until(() -> !takesPart(node.join(), "polling"));
+				node.join().workNames().stream().filter((name) -> takesPart(node.join(), name)).forEach(kept::add);
+			}
+			finally {
+				mayReturn.complete(true);
+			}
+		};
+		this.contextRunner.withPropertyValues("membership.ownership.roles=queue")
+			.withBean(SmartLifecycle.class,
+					() -> ActionLifecycle.onStop(SmartLifecycle.DEFAULT_PHASE - 1024, afterTheLeavesPhase))
+			.run((context) -> {
+				node.complete(context.getBean(Membership.class));
+				node.join().ownership("polling").takePart();
+				node.join().ownership("membership.exclusive").takePart();
+				await().until(() -> !events(context).isEmpty() && takesPart(node.join(), "polling")
+						&& takesPart(node.join(), "membership.exclusive"));
+				context.addApplicationListener(RoleCandidate.listener((_) -> mayReturn.join()));
+			});
+		assertThat(kept).containsExactly("membership.exclusive", "queue");
+	}
+
+	private static boolean takesPart(Membership node, String name) {
+		return !node.ownership(name).owners(Ownership.WHOLE, 1).isEmpty();
 	}
 
 	@Test
