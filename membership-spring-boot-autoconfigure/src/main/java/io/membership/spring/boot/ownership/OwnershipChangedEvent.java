@@ -22,6 +22,10 @@ package io.membership.spring.boot.ownership;
  * thread that stops the application. They therefore finish before another instance takes
  * over the role.
  * <p>
+ * If a listener throws when it gains the role, this instance keeps the role. After a
+ * delay that doubles from 1 second to 5 minutes, the listeners of that class receive a
+ * revocation and then the grant again.
+ * <p>
  * <b>This is not a lock.</b> See {@link OwnerOnly} for the limits.
  *
  * @param work the name of the role

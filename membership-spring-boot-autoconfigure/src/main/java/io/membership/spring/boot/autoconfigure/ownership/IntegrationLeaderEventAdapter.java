@@ -42,23 +42,26 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener, SmartIn
 	@Override
 	public void onRoleChanged(RoleOwnershipTracker role, ApplicationEventPublisher publisher) {
 		LeaderEventPublisher events = this.publishers.getIfAvailable(() -> new DefaultLeaderEventPublisher(publisher));
-		Context context = new RoleContext(role, true);
-		if (role.isGranted()) {
-			events.publishOnGranted(this, context, role.name());
-		}
-		else {
-			events.publishOnRevoked(this, context, role.name());
-		}
+		publish(events, new RoleContext(role, true), role.isGranted());
 	}
 
 	/**
-	 * Publishes the "role revoked" event only in the application context that is closing.
-	 * This method does not use the application's own {@link LeaderEventPublisher},
-	 * because that publisher would notify all contexts.
+	 * Bypasses the application's own {@link LeaderEventPublisher}, which would notify all
+	 * listeners.
 	 */
 	@Override
-	public void onContextClosing(RoleOwnershipTracker role, ApplicationEventPublisher publisher) {
-		new DefaultLeaderEventPublisher(publisher).publishOnRevoked(this, new RoleContext(role, false), role.name());
+	public void onRoleChangedForSome(RoleOwnershipTracker role, boolean isGranted,
+			ApplicationEventPublisher publisher) {
+		publish(new DefaultLeaderEventPublisher(publisher), new RoleContext(role, isGranted), isGranted);
+	}
+
+	private void publish(LeaderEventPublisher events, Context context, boolean isGranted) {
+		if (isGranted) {
+			events.publishOnGranted(this, context, context.getRole());
+		}
+		else {
+			events.publishOnRevoked(this, context, context.getRole());
+		}
 	}
 
 	/** The leadership context that listeners use to check or yield the role. */

@@ -16,10 +16,10 @@ interface LeaderRoleListener {
 	void onRoleChanged(RoleOwnershipTracker role, ApplicationEventPublisher publisher);
 
 	/**
-	 * Called when one application context in a hierarchy closes, but this instance keeps
-	 * the role for the remaining contexts.
-	 * @param publisher delivers an event only to the listeners of the closing context
+	 * Called when only some listeners gain or lose a role that this instance keeps. Those
+	 * are the listeners of a closing context, or listeners that have failed.
+	 * @param publisher delivers an event only to those listeners
 	 */
-	void onContextClosing(RoleOwnershipTracker role, ApplicationEventPublisher publisher);
+	void onRoleChangedForSome(RoleOwnershipTracker role, boolean isGranted, ApplicationEventPublisher publisher);
 
 }

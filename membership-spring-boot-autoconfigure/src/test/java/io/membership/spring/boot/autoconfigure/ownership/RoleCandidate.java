@@ -2,20 +2,26 @@ package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.net.Platform;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import io.membership.testsupport.Race;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
 
 /**
@@ -33,6 +39,11 @@ final class RoleCandidate implements AutoCloseable {
 
 	final RoleOwnershipTracker role;
 
+	/** The delay of each retry. A retry runs only when the test calls it. */
+	final List<Duration> retryDelays = new CopyOnWriteArrayList<>();
+
+	final List<Runnable> retries = new CopyOnWriteArrayList<>();
+
 	volatile boolean declinesWork;
 
 	volatile boolean hasMoved;
@@ -42,6 +53,12 @@ final class RoleCandidate implements AutoCloseable {
 	private final Ownership ownership = proxy(Ownership.class, (self, method, arguments) -> answer(method.getName()));
 
 	RoleCandidate(Race.Action onRevocation) {
+		this(onRevocation, (_) -> {
+		});
+	}
+
+	RoleCandidate(Race.Action onRevocation, Consumer<GenericApplicationContext> initializer) {
+		initializer.accept(this.context);
 		this.context.addApplicationListener((event) -> {
 			Object payload = (event instanceof PayloadApplicationEvent<?> wrapper) ? wrapper.getPayload() : event;
 			if (payload.equals(new OwnershipChangedEvent("audit", false))) {
@@ -54,11 +71,42 @@ final class RoleCandidate implements AutoCloseable {
 				Platform.REAL);
 		this.role.registerCandidate(proxy(Membership.class,
 				(self, method, arguments) -> method.getName().equals("ownership") ? this.ownership : null));
-		this.role.publishEventsIn(this.context);
+		this.role.publishEventsIn(this.context, (delay) -> {
+			this.retryDelays.add(delay);
+			return this.retries::add;
+		});
 		this.role.start();
-		CountDownLatch isGranted = new CountDownLatch(1);
-		this.role.submit(isGranted::countDown);
-		Race.unchecked(isGranted::await);
+		awaitQueuedTasks();
+	}
+
+	void awaitQueuedTasks() {
+		CountDownLatch hasRun = new CountDownLatch(1);
+		this.role.submit(hasRun::countDown);
+		Race.unchecked(hasRun::await);
+	}
+
+	/** Starts a child context, and waits until its listener knows of the role. */
+	GenericApplicationContext startChild(Consumer<Boolean> listener) {
+		GenericApplicationContext child = new GenericApplicationContext(this.context);
+		child.addApplicationListener(listener(listener));
+		child.refresh();
+		awaitQueuedTasks();
+		return child;
+	}
+
+	/** Begins to close a child context, as far as the parent can tell. */
+	ShutdownDeadline.Work beginClosing(GenericApplicationContext child) {
+		child.publishEvent(new ContextClosedEvent(child));
+		return this.role.revokeIn(child);
+	}
+
+	static ApplicationListener<ApplicationEvent> listener(Consumer<Boolean> listener) {
+		return (event) -> {
+			if (event instanceof PayloadApplicationEvent<?> wrapper
+					&& wrapper.getPayload() instanceof OwnershipChangedEvent change) {
+				listener.accept(change.isMine());
+			}
+		};
 	}
 
 	/** Makes the role's thread look at the role, as any change in the cluster does. */

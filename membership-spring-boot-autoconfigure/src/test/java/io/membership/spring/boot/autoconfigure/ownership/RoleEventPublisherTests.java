@@ -192,11 +192,11 @@ class RoleEventPublisherTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void logOfAFailedListenerSaysThatTheInstanceKeepsTheRole(CapturedOutput output) {
+	void failedListenerIsLoggedAndCalledAgain(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.enabled=false")
 			.withBean(Failing.class)
-			.run((context) -> await()
-				.until(() -> output.getAll().contains("role=queue. This instance keeps the role")));
+			.run((context) -> await().until(() -> output.getAll()
+				.contains("Failing.fail(). This instance keeps the role, and within 2 s calls the listener again")));
 	}
 
 	@Test

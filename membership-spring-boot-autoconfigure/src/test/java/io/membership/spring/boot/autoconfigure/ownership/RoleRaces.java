@@ -1,10 +1,14 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
+import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
 import io.membership.testsupport.Race;
 import io.membership.testsupport.RaceScenario;
+
+import org.springframework.context.support.GenericApplicationContext;
 
 /** Races of a role's thread with a thread that gives the role up. */
 public final class RoleRaces {
@@ -21,7 +25,27 @@ public final class RoleRaces {
 					})),
 					new RaceScenario("role/resign",
 							"A role is revoked before another instance can take it over (RoleOwnershipTracker)",
-							() -> listenerReturnsFirst((candidate) -> candidate.role.resign())));
+							() -> listenerReturnsFirst((candidate) -> candidate.role.resign())),
+					new RaceScenario("role/child",
+							"A closing child context receives one revocation (docs/reference/ownership.md)",
+							RoleRaces::childIsRevokedOnce));
+	}
+
+	private static void childIsRevokedOnce() {
+		List<Boolean> events = new CopyOnWriteArrayList<>();
+		try (RoleCandidate candidate = new RoleCandidate(() -> Thread.sleep(20));
+				GenericApplicationContext child = candidate.startChild(events::add)) {
+			Race.run(() -> {
+				candidate.hasMoved = true;
+				candidate.changeOwners();
+			}, () -> {
+				ShutdownDeadline.Work work = candidate.beginClosing(child);
+				Race.await(work.hasEnded()::getAsBoolean, () -> "The child does not close");
+				Race.check(events.equals(List.of(true, false)), () -> "The child has received " + events);
+			});
+			candidate.awaitQueuedTasks();
+			Race.check(events.equals(List.of(true, false)), () -> "The closed child has received " + events);
+		}
 	}
 
 	private static void listenerReturnsFirst(Consumer<RoleCandidate> giveUp) {
