@@ -210,6 +210,15 @@ class DatabaseContractTests {
 		}
 
 		@Nested
+		class FrozenHolder extends FrozenHolderContract {
+
+			FrozenHolder() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
 		class TimeoutRecipe extends TimeoutRecipeContract {
 
 			TimeoutRecipe() {

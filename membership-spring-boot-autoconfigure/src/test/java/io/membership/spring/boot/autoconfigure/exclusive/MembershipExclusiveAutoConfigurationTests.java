@@ -497,6 +497,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			.matches(RuntimeHintsPredicates.reflection()
 				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"))
 			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "cancelQuery"))
+			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "getBackendPID"))
 			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(ProxyConnection.class, "getPoolEntry"));
 	}
 

@@ -71,6 +71,10 @@ public final class FencingCheck {
 		return this.storage.url().equals(url);
 	}
 
+	boolean hasDirectConnection() {
+		return this.storage.serverId() != 0;
+	}
+
 	void killConnection(long mySqlId) throws SQLException {
 		this.storage.update("KILL " + mySqlId);
 	}

@@ -49,6 +49,11 @@ final class JpaTransactionSupport {
 		return IS_PRESENT && EntityManagers.holdsConnection(manager);
 	}
 
+	/** Returns whether Hibernate begins a transaction without taking a connection. */
+	static boolean connectsLazily(Object manager) {
+		return IS_PRESENT && EntityManagers.connectsLazily(manager);
+	}
+
 	/** Isolates the JPA types, so that they are loaded only if JPA is present. */
 	private static final class EntityManagers {
 
@@ -62,6 +67,12 @@ final class JpaTransactionSupport {
 			return entities != null && hasValue(entities.getEntityManagerFactory().getProperties(),
 					"hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_HOLD",
 					"IMMEDIATE_ACQUISITION_AND_HOLD");
+		}
+
+		static boolean connectsLazily(Object manager) {
+			EntityManager entities = current(manager);
+			return entities != null && hasValue(entities.getEntityManagerFactory().getProperties(),
+					"hibernate.connection.provider_disables_autocommit", "true");
 		}
 
 		private static boolean hasValue(Map<String, Object> properties, String name, String... values) {
