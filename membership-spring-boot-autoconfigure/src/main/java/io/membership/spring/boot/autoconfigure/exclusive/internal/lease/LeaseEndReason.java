@@ -23,7 +23,10 @@ public enum LeaseEndReason {
 	/** Another process has a due job or a call that this one does not run. */
 	CLAIMED,
 
-	/** The process that the cluster prefers has called a job of the lock. */
+	/**
+	 * The process that the cluster prefers has called a job of the lock, or this process
+	 * is outside the cluster and a member can take the lock.
+	 */
 	PREFERRED,
 
 	/** The session has expired, and this process has opened a new one. */

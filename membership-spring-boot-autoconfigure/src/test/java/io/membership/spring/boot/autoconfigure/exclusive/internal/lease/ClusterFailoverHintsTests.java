@@ -113,6 +113,23 @@ class ClusterFailoverHintsTests {
 			.containsExactly(neighbor.id, self.id, remote.id);
 	}
 
+	@Test
+	@DisabledOnOs(OS.WINDOWS)
+	void nameOfAProcessWithoutANodeShowsItsHostAndFitsItsColumn() throws IOException {
+		assertThat(nameOn("laptop\n")).matches("process-[0-9a-f-]{36}@laptop").isNotEqualTo(nameOn("laptop\n"));
+		assertThat(nameOn("x".repeat(255))).hasSizeLessThanOrEqualTo(259);
+	}
+
+	@Test
+	void memberWhoseHostLooksLikeSuchANameIsInsideTheCluster() {
+		assertThat(ClusterFailoverHints.isOutsideCluster(new Instance("process-1:3301", this.directory).session(0)))
+			.isFalse();
+	}
+
+	private String nameOn(String host) throws IOException {
+		return new ClusterFailoverHints(null, proc("boot", "net:1", host)).profile(Set.of(), Set.of(), null).uri();
+	}
+
 	private static SessionEndReason endReason(Instance paused, Instance other) {
 		SessionRow late = paused.session(7000);
 		return other.hints.endReason(late, snapshot(late, other.session(0)));
