@@ -26,7 +26,7 @@ public final class ExclusiveHealthIndicator implements HealthIndicator {
 	@Override
 	public Health health() {
 		LeaseCoordinator coordinator = this.exclusiveWork.coordinator();
-		String problem = (coordinator != null) ? coordinator.session().problem() : null;
+		String problem = this.exclusiveWork.problem();
 		if (problem != null) {
 			return Health.down().withDetail("reason", "This instance cannot run exclusive jobs: " + problem).build();
 		}
