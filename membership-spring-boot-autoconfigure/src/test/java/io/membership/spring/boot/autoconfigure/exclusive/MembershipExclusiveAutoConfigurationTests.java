@@ -18,9 +18,11 @@ import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
 import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.ExclusiveRuntimeHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.JdbcExclusiveWork;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.LockAcquisitionSwitch;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.AbstractTaskRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.StubDriver;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import io.membership.spring.boot.autoconfigure.internal.node.BeanRenamingPostProcessor;
@@ -31,6 +33,9 @@ import io.membership.spring.boot.exclusive.Lease;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationPredicate;
+import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -452,6 +457,31 @@ class MembershipExclusiveAutoConfigurationTests {
 		assertStartupFails(
 				this.runner.withBean(Payouts.class).withPropertyValues("membership.exclusive." + name + "=" + value),
 				"membership.exclusive." + name + " has an invalid value");
+	}
+
+	@Test
+	void statementsForTheLocksAreNotObservedButThoseOfAJobAre() {
+		ObservationRegistry registry = ObservationRegistry.create();
+		registry.observationConfig().observationHandler((_) -> true);
+		List<String> observed = new CopyOnWriteArrayList<>();
+		ScriptedDataSource source = new ScriptedDataSource(this.database, (sql) -> {
+			if (!Observation.createNotStarted("jdbc.query", registry).isNoop()) {
+				observed.add(sql);
+			}
+			return sql;
+		});
+		this.withoutDataSource.withBean(DataSource.class, () -> source).withBean(Payouts.class).run((context) -> {
+			context.getBeanProvider(ObservationPredicate.class)
+				.forEach(registry.observationConfig()::observationPredicate);
+			context.getBean(LockAcquisitionSwitch.class).setAllowed(true);
+			observed.clear();
+			source.statements().clear();
+			context.getBean(LockAcquisitionSwitch.class).setAllowed(true);
+			await().until(() -> context.getBean(ExclusiveWork.class)
+				.run("payouts", (_) -> new JdbcTemplate(source).queryForList("SELECT ?", 1)));
+			assertThat(source.statements()).anyMatch((sql) -> sql.contains("SET RENEWED"));
+			assertThat(observed).containsExactly("SELECT ?");
+		});
 	}
 
 	@Test

@@ -43,7 +43,7 @@ public final class ScriptedDataSource extends DelegatingDataSource {
 
 	private final Map<String, SqlAction> after = new ConcurrentHashMap<>();
 
-	ScriptedDataSource(DataSource target, UnaryOperator<String> rewriter) {
+	public ScriptedDataSource(DataSource target, UnaryOperator<String> rewriter) {
 		super(target);
 		this.rewriter = rewriter;
 	}
