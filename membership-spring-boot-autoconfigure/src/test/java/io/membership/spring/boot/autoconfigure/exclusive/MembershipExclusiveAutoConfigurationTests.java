@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
+import javax.sql.DataSource;
+
 import com.zaxxer.hikari.pool.ProxyConnection;
 import io.membership.Membership;
 import io.membership.spring.boot.actuate.endpoint.MembershipExclusiveEndpoint;
@@ -18,9 +20,11 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.fencing.ExclusiveRun;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.ExclusiveRuntimeHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.JdbcExclusiveWork;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.integration.LockAcquisitionSwitch;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.ExclusiveJob;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.recovery.AbstractTaskRecovery;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ScriptedDataSource;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.StubDriver;
 import io.membership.spring.boot.autoconfigure.internal.SchemaScript;
 import io.membership.spring.boot.autoconfigure.internal.node.BeanRenamingPostProcessor;
@@ -32,7 +36,9 @@ import io.membership.spring.boot.exclusive.LeaseLostException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import javax.sql.DataSource;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationPredicate;
+import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -498,6 +504,31 @@ class MembershipExclusiveAutoConfigurationTests {
 	}
 
 	@Test
+	void statementsForTheLocksAreNotObservedButThoseOfAJobAre() {
+		ObservationRegistry registry = ObservationRegistry.create();
+		registry.observationConfig().observationHandler((_) -> true);
+		List<String> observed = new CopyOnWriteArrayList<>();
+		ScriptedDataSource source = new ScriptedDataSource(this.database, (sql) -> {
+			if (!Observation.createNotStarted("jdbc.query", registry).isNoop()) {
+				observed.add(sql);
+			}
+			return sql;
+		});
+		this.withoutDataSource.withBean(DataSource.class, () -> source).withBean(Payouts.class).run((context) -> {
+			context.getBeanProvider(ObservationPredicate.class)
+				.forEach(registry.observationConfig()::observationPredicate);
+			context.getBean(LockAcquisitionSwitch.class).setAllowed(true);
+			observed.clear();
+			source.statements().clear();
+			context.getBean(LockAcquisitionSwitch.class).setAllowed(true);
+			await().until(() -> context.getBean(ExclusiveWork.class)
+				.run("payouts", (_) -> new JdbcTemplate(source).queryForList("SELECT ?", 1)));
+			assertThat(source.statements()).anyMatch((sql) -> sql.contains("SET RENEWED"));
+			assertThat(observed).containsExactly("SELECT ?");
+		});
+	}
+
+	@Test
 	void unsupportedSetupFailsStartup() {
 		DataSource oracle = new StubDriver("Oracle");
 		ApplicationContextRunner paying = this.withoutDataSource.withBean(Payouts.class);
@@ -540,6 +571,7 @@ class MembershipExclusiveAutoConfigurationTests {
 			.matches(RuntimeHintsPredicates.reflection()
 				.onMethodInvocation(DataSourceTransactionManager.class, "getDataSource"))
 			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "cancelQuery"))
+			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(PGConnection.class, "getBackendPID"))
 			.matches(RuntimeHintsPredicates.reflection().onMethodInvocation(ProxyConnection.class, "getPoolEntry"));
 	}
 
