@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -106,12 +105,10 @@ abstract class CrossDatabaseFencingContract extends DatabaseContract {
 	}
 
 	@Test
-	void commitMarksTheCronTimeAsDoneWithoutARunHistory() {
+	void commitMarksTheCronTimeAsDone() {
 		TestDatabase locks = newDatabase();
-		locks.execute(new ClassPathResource(this.vendor.script("")));
 		TestDatabase other = newDatabase();
-		ExclusiveJobTestApplication application = newInstance(locks)
-			.with("membership.exclusive.initialize-schema=never");
+		ExclusiveJobTestApplication application = newInstance(locks);
 		List<Long> done = new ArrayList<>();
 		application.withJob(ScheduledJobs.Cron.class, (valid) -> {
 			application.jdbc("reports", other.unpooled()).write();

@@ -31,7 +31,13 @@ abstract class FlywayMigrationContract extends DatabaseContract {
 		TestDatabase own = newDatabase();
 		migrate(own, migrations, "V1__locks.sql",
 				new ClassPathResource(this.vendor.script(""), LibraryVersion.RELEASED.loader));
-		assertThat(runAndList(own)).isEmpty();
+		try (ExclusiveJobTestApplication released = newInstance(LibraryVersion.RELEASED, own.url())
+			.with("membership.exclusive.initialize-schema=never")) {
+			released.withJob(ScheduledJobs.Cron.class, (_) -> released.jdbc().write())
+				.start()
+				.triggerUntil(() -> own.lines() > 0);
+		}
+		this.lockName = ScheduledJobs.LOCK;
 		// Replace the first migration with the current script. Flyway fails if its
 		// checksum has changed.
 		Files.write(migrations.resolve("V1__locks.sql"),

@@ -9,7 +9,6 @@ import io.membership.exclusive.simulation.Host;
 import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.journal.Journal.Call;
 import io.membership.exclusive.simulation.scenario.JobKind;
-import io.membership.exclusive.simulation.scenario.Setting;
 import io.membership.spring.boot.exclusive.ExclusiveWork;
 
 import org.springframework.context.ApplicationContext;
@@ -46,9 +45,7 @@ record Requests(Host host, ApplicationContext context, Work work) implements App
 			}
 			case REQUESTED -> {
 				ExclusiveWork exclusive = this.context.getBean(ExclusiveWork.class);
-				if (!this.host.journal().scenario.has(Setting.NO_HISTORY)) {
-					repeat(job, 0, 40_000, (lock) -> !exclusive.requestRun(lock, null).isEmpty());
-				}
+				repeat(job, 0, 40_000, (lock) -> !exclusive.requestRun(lock, null).isEmpty());
 			}
 			default -> {
 				// Only the scheduler calls the job

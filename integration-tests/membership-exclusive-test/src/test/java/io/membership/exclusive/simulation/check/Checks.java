@@ -2,7 +2,6 @@ package io.membership.exclusive.simulation.check;
 
 import io.membership.exclusive.simulation.journal.Journal;
 import io.membership.exclusive.simulation.scenario.JobKind;
-import io.membership.exclusive.simulation.scenario.Setting;
 
 /**
  * Runs all checks. None may be loosened to make a scenario pass: correct the library, or
@@ -25,7 +24,7 @@ public final class Checks {
 				new DeclineCheck(journal, verdict, job, lock).verify();
 				new RecoveryCheck(journal, verdict, job, lock).verify();
 			}
-			if (!journal.scenario.has(Setting.NO_HISTORY) && job != JobKind.COMPUTED) {
+			if (job != JobKind.COMPUTED) {
 				new OutcomeCheck(journal, verdict, job).verify();
 				new ScheduleCheck(journal, verdict, job).verify();
 			}

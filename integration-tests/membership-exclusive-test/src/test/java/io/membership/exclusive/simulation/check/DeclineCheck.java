@@ -47,10 +47,8 @@ record DeclineCheck(Journal journal, Verdict verdict, JobKind job, String lock) 
 					.forEach((tenure) -> verifyRelease(period, tenure, runs));
 			}
 		}
-		if (!this.journal.scenario.has(Setting.NO_HISTORY)) {
-			this.journal.rowsOf(this.lock).forEach(this::verifyReason);
-			verifyTriggerTimes();
-		}
+		this.journal.rowsOf(this.lock).forEach(this::verifyReason);
+verifyTriggerTimes();
 	}
 
 	private void verifyNoRunBegins(Period period, List<Run> runs) {
@@ -78,7 +76,7 @@ record DeclineCheck(Journal journal, Verdict verdict, JobKind job, String lock) 
 	private void verifyStop(Period period, Run run) {
 		for (Run.Answer answer : run.answers) {
 			long time = answer.time();
-			if (time > period.from() && time < period.until() && !this.journal.scenario.has(Setting.NO_HISTORY)
+			if (time > period.from() && time < period.until()
 					&& this.journal.hasOnlySwitches(time, time) && isAcceptedWithin(time - HANDOVER_MILLIS, time)) {
 				this.verdict.require(Promise.INVALID_LEASE_STOPS_THE_JOB, !answer.isValid(), answer, "came in", period,
 						"in", run);

@@ -9,11 +9,10 @@ import io.membership.exclusive.simulation.journal.Tenure;
 import io.membership.exclusive.simulation.scenario.FaultKind;
 import io.membership.exclusive.simulation.scenario.JobKind;
 import io.membership.exclusive.simulation.scenario.JobKind.Trait;
-import io.membership.exclusive.simulation.scenario.Setting;
 
 /**
  * Checks who has run and committed under one lock. It uses what the jobs and the server
- * have seen, so it also holds without the run history.
+ * have seen, and not the run history.
  */
 record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock) {
 
@@ -90,20 +89,17 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 		long time = answer.time();
 		long age = time - this.journal.lastRenewal(instance, time);
 		boolean isStopping = instance.stoppingAt <= time;
-		boolean hasHistory = !this.journal.scenario.has(Setting.NO_HISTORY);
 		if (answer.isValid()) {
 			this.verdict.require(Promise.INVALID_LEASE_STOPS_THE_JOB, age <= Journal.LEASE_MILLIS, answer, "came", age,
 					"ms after the last renewal, in", run);
-			boolean isResumedElsewhere = hasHistory
-					&& this.journal.isCalm(instance.stoppingAt, instance.stoppingAt - 1);
+			boolean isResumedElsewhere = this.journal.isCalm(instance.stoppingAt, instance.stoppingAt - 1);
 			this.verdict.require(Promise.INVALID_LEASE_STOPS_THE_JOB,
 					!(isResumedElsewhere && instance.stoppingAt < time - 50), answer, "came during the shutdown, in",
 					run);
 		}
 		else {
 			this.verdict.require(Promise.INVALID_LEASE_STOPS_THE_JOB,
-					(isStopping && (hasHistory || time > instance.stoppingAt + 30_000))
-							|| (hasHistory && instance.declinesWithin(time - 1, time))
+					isStopping || instance.declinesWithin(time - 1, time)
 							|| this.journal.incidents.any(run.begin - Journal.RECOVERY_MILLIS, time,
 									(incident) -> incident.affects(instance.node) && incident.kind != FaultKind.SHUTDOWN
 											&& incident.kind != FaultKind.DECLINE),
@@ -120,14 +116,12 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 	}
 
 	private void verifyRepetition(Run run, Run later) {
-		boolean hasHistory = !this.journal.scenario.has(Setting.NO_HISTORY);
-		boolean isScheduled = hasHistory ? !this.job.schedule().isUnscheduled()
-				: this.job.schedule().isCron() && !this.job.has(Trait.HAS_CALLER);
-		boolean mayResume = hasHistory && (this.job.has(Trait.RESUMABLE) || run.wasAskedToStop());
+		boolean isScheduled = !this.job.schedule().isUnscheduled();
+boolean mayResume = this.job.has(Trait.RESUMABLE) || run.wasAskedToStop();
 		if (isScheduled && later.trigger == run.trigger && this.job != JobKind.LOOP && later.epoch >= run.epoch) {
 			this.verdict.require(Promise.COMMITTED_RUN_IS_NOT_REPEATED, run.commits.isEmpty() || mayResume, later,
 					"repeats", run);
-			this.verdict.require(Promise.NO_LATE_RUN, this.job != JobKind.NO_CATCH_UP || !hasHistory, later, "repeats",
+			this.verdict.require(Promise.NO_LATE_RUN, this.job != JobKind.NO_CATCH_UP, later, "repeats",
 					run);
 		}
 	}

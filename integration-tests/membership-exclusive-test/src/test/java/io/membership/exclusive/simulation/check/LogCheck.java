@@ -29,7 +29,7 @@ record LogCheck(Journal journal, Verdict verdict) {
 			if (incident.kind == FaultKind.HANG) {
 				verifyHang(incident);
 			}
-			else if (incident.kind == FaultKind.LOST_COMMITS && !this.journal.scenario.has(Setting.NO_HISTORY)) {
+			else if (incident.kind == FaultKind.LOST_COMMITS) {
 				verifyLostCommits(incident);
 			}
 		}
@@ -38,7 +38,6 @@ record LogCheck(Journal journal, Verdict verdict) {
 	private boolean hasCause(LogLine line) {
 		return !this.journal.isCalm(line.time(), line.time())
 				|| WARNING_JOBS.stream().anyMatch((job) -> line.names(job.lock()))
-				|| (this.journal.scenario.has(Setting.NO_HISTORY) && line.time() <= line.instance().readyAt)
 				// A job can wait for the only thread beyond its next trigger time
 				|| (this.journal.scenario.has(Setting.ONE_THREAD) && line.text().matches(".*(missed|overdue).*"));
 	}
@@ -46,8 +45,7 @@ record LogCheck(Journal journal, Verdict verdict) {
 	private void verifyHang(Incident hang) {
 		for (Run run : this.journal.runs) {
 			long deadline = run.begin + run.job.schedule().period() + OVERDUE_MILLIS + 2000;
-			boolean isWatched = run.job != JobKind.TIME_LIMIT && run.job != JobKind.REQUESTED
-					&& !this.journal.scenario.has(Setting.NO_HISTORY);
+			boolean isWatched = run.job != JobKind.TIME_LIMIT && run.job != JobKind.REQUESTED;
 			if (isWatched && run.instance == hang.victim && run.begin == hang.from && hang.until > deadline
 					&& !this.journal.incidents.any(run.begin - Journal.RECOVERY_MILLIS, deadline,
 							(other) -> other != hang)) {

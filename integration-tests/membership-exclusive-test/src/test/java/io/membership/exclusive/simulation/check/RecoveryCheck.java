@@ -21,9 +21,7 @@ record RecoveryCheck(Journal journal, Verdict verdict, JobKind job, String lock)
 	void verify() {
 		List<Run> runs = this.journal.runsOf(this.lock);
 		Schedule schedule = schedule();
-		// Without the history, each instance can repeat a run that has exceeded its limit
-		boolean isRepeated = this.job == JobKind.TIME_LIMIT && this.journal.scenario.has(Setting.NO_HISTORY);
-		if (isRepeated || (this.journal.scenario.has(Setting.ONE_THREAD) && !schedule.isUnscheduled())) {
+		if (this.journal.scenario.has(Setting.ONE_THREAD) && !schedule.isUnscheduled()) {
 			verifyProgress(runs);
 			return;
 		}
@@ -119,11 +117,7 @@ record RecoveryCheck(Journal journal, Verdict verdict, JobKind job, String lock)
 
 	/** The preferred instance asks for the lock only for a short time after its call. */
 	private boolean hasShortRun() {
-		// Without the history, such a job counts as unscheduled, and its calls are too
-		// rare
-		boolean isUnscheduled = this.journal.scenario.has(Setting.NO_HISTORY) && this.job != JobKind.KEPT
-				&& (!this.job.schedule().isCron() || this.job.has(Trait.HAS_CALLER));
-		return this.job != JobKind.REQUESTED && !isUnscheduled
+		return this.job != JobKind.REQUESTED
 				&& this.journal.runsOf(this.lock)
 					.stream()
 					.anyMatch((run) -> run.begin > this.journal.recoveredAt()

@@ -133,7 +133,7 @@ record SessionCheck(Journal journal, Verdict verdict) {
 	}
 
 	private boolean isRecordedFor(Session session, Run run) {
-		return !this.journal.scenario.has(Setting.NO_HISTORY) && run.job != JobKind.COMPUTED
+		return run.job != JobKind.COMPUTED
 				&& this.journal.tenure(run.lock, run.epoch, run.begin)
 					.filter((tenure) -> tenure.session == session)
 					.isPresent();

@@ -35,20 +35,11 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 			}
 			for (Tenure tenure : this.journal.tenures) {
 				if (tenure.holder() == victim && tenure.from <= incident.from && tenure.until > incident.from
-						&& hasSuccessor(JobKind.ofLock(tenure.lock))) {
+						&& !JobKind.ofLock(tenure.lock).has(Trait.RELEASES_LOCK)) {
 					verify(incident, tenure);
 				}
 			}
 		}
-	}
-
-	/**
-	 * Without the history, an instance learns of a caller's job only from its own call,
-	 * for which it may have had no thread yet.
-	 */
-	private boolean hasSuccessor(JobKind job) {
-		return !job.has(Trait.RELEASES_LOCK) && !(job.has(Trait.HAS_CALLER)
-				&& this.journal.scenario.has(Setting.NO_HISTORY) && this.journal.scenario.has(Setting.ONE_THREAD));
 	}
 
 	private void verify(Incident incident, Tenure tenure) {
@@ -154,7 +145,7 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 
 	private long dueTimeOfStall(JobKind job, long idleSince) {
 		boolean isCalledElsewhere = !this.journal.scenario.has(Setting.ONE_THREAD)
-				&& !this.journal.scenario.has(Setting.NO_HISTORY) && job.schedule().isCron()
+				&& job.schedule().isCron()
 				&& job != JobKind.NO_CATCH_UP;
 		return isCalledElsewhere ? job.schedule().next(idleSince + 200) + STALL_MILLIS : Journal.NEVER;
 	}

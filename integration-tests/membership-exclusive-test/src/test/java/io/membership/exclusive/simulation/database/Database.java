@@ -18,7 +18,6 @@ import io.membership.exclusive.simulation.journal.Trace;
 import io.membership.exclusive.simulation.runtime.Scheduler;
 import io.membership.exclusive.simulation.scenario.Fault;
 import io.membership.exclusive.simulation.scenario.FaultKind;
-import io.membership.exclusive.simulation.scenario.Setting;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.AbstractDataSource;
@@ -58,7 +57,7 @@ public final class Database implements AutoCloseable {
 		this.journal = journal;
 		this.trace = trace;
 		this.environment = environment;
-		this.server = new Server(postgreSqlUrl, library, !journal.scenario.has(Setting.NO_HISTORY));
+		this.server = new Server(postgreSqlUrl, library);
 		this.observer = new TableObserver(journal, this.server.admin, this::clockMillis);
 	}
 

@@ -36,8 +36,7 @@ final class Server implements AutoCloseable {
 
 	private final boolean isPostgreSql;
 
-	private final List<String> tables = new ArrayList<>(
-			List.of("EFFECT", "MEMBERSHIP_SESSION", "MEMBERSHIP_WORK", "MEMBERSHIP_CRON"));
+	private final List<String> tables = List.of("EFFECT", "MEMBERSHIP_SESSION", "MEMBERSHIP_WORK", "MEMBERSHIP_CRON", "MEMBERSHIP_JOB", "MEMBERSHIP_RUN");
 
 	private final List<Connection> opened = new ArrayList<>();
 
@@ -50,7 +49,7 @@ final class Server implements AutoCloseable {
 	 * @param postgreSqlUrl a URL with a user, or {@code null} for H2
 	 * @param library has the scripts
 	 */
-	Server(@Nullable String postgreSqlUrl, ClassLoader library, boolean hasHistory) throws SQLException {
+	Server(@Nullable String postgreSqlUrl, ClassLoader library) throws SQLException {
 		this.isPostgreSql = postgreSqlUrl != null;
 		// With autosave, a transaction survives the statement that has met a row lock
 		this.url = this.isPostgreSql ? postgreSqlUrl + "&autosave=always&currentSchema=job_simulation"
@@ -60,13 +59,10 @@ final class Server implements AutoCloseable {
 		if (this.isPostgreSql) {
 			this.admin.execute("DROP SCHEMA IF EXISTS job_simulation CASCADE; CREATE SCHEMA job_simulation");
 		}
-		for (String part : hasHistory ? List.of("", "runs-") : List.of("")) {
+		for (String part : List.of("", "runs-")) {
 			ScriptUtils.executeSqlScript(connection,
 					new ClassPathResource("io/membership/spring/boot/autoconfigure/exclusive/schema-" + part
 							+ (this.isPostgreSql ? "postgresql" : "h2") + ".sql", library));
-		}
-		if (hasHistory) {
-			this.tables.addAll(List.of("MEMBERSHIP_JOB", "MEMBERSHIP_RUN"));
 		}
 		this.admin.execute("CREATE TABLE EFFECT (RUN INT, LOCK_NAME VARCHAR(20), TRIGGER_TIME BIGINT)");
 	}

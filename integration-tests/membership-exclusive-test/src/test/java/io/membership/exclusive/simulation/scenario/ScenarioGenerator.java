@@ -54,7 +54,6 @@ public final class ScenarioGenerator {
 		addRandomJobs(this.random.nextInt(1, 8));
 		maybeSet(Setting.ONE_THREAD, 30);
 		maybeSet(Setting.NO_CLUSTER, 40);
-		maybeSet(Setting.NO_HISTORY, 15);
 		maybeSet(Setting.SHORT_HISTORY, 30);
 		maybeSet(Setting.PREEMPTION, 25);
 	}
@@ -68,9 +67,8 @@ public final class ScenarioGenerator {
 		this.jobs.addAll(List.of(kinds));
 	}
 
-	/** Several checks need the history, or know no bound for a job without a thread. */
+	/** Several checks know no bound for a job without a thread. */
 	private void enableAllChecks() {
-		this.settings.remove(Setting.NO_HISTORY);
 		this.settings.remove(Setting.ONE_THREAD);
 	}
 
@@ -80,10 +78,6 @@ public final class ScenarioGenerator {
 		useOnly(job);
 		addRandomJobs(this.random.nextInt(2));
 		enableAllChecks();
-		if (job == JobKind.DEPLOYED) {
-			// Without a deployment, it would repeat the scenario of the cron job
-			this.settings.add(Setting.NO_HISTORY);
-		}
 		long from = FIRST_MILLIS;
 		for (JobHazard hazard : shuffled(Stream.of(JobHazard.values()).filter((each) -> each.mattersTo(job)))) {
 			FaultKind kind = pickFrom(hazard.kinds());
@@ -105,10 +99,6 @@ public final class ScenarioGenerator {
 			default -> frequent;
 		});
 		addRandomJobs(this.random.nextInt(3));
-		if (List.of(Point.BEFORE_ORPHAN_END, Point.BEFORE_RUN_START, Point.AFTER_RUN_START, Point.BEFORE_RUN_END)
-			.contains(point)) {
-			this.settings.remove(Setting.NO_HISTORY);
-		}
 		if (followsCrash) {
 			// The takeover must follow the crash soon
 			this.settings.remove(Setting.NO_CLUSTER);
@@ -273,14 +263,12 @@ public final class ScenarioGenerator {
 			}
 			case LATE_COMMIT -> {
 				useOnly(pick(JobKind.RARE, JobKind.RESUMABLE, JobKind.PER_RUN));
-				maybeSet(Setting.NO_HISTORY, 50);
 				failHolder(FaultKind.PAUSE, Point.BEFORE_FENCE, longPause);
 				pauseSuccessor(Point.BEFORE_ACQUISITION, 9000);
 				this.faults.add(Fault.at(Point.AFTER_COMMIT, FaultKind.KILL, SUCCESSOR_MILLIS, 20_000));
 			}
 			case EARLY_CALL -> {
 				useOnly(pick(JobKind.CRON, JobKind.CALLED, JobKind.DELAY));
-				this.settings.remove(Setting.NO_HISTORY);
 				failHolder(FaultKind.LOST_HOST, Point.BEFORE_FENCE, 30_000);
 				// A call waits only 5 s for the connection
 				pauseSuccessor(Point.BEFORE_ORPHAN_END, 4900);
@@ -317,7 +305,6 @@ public final class ScenarioGenerator {
 	void addRetries(JobKind job) {
 		this.instances = 2;
 		useOnly(job);
-		this.settings.remove(Setting.NO_HISTORY);
 		for (FaultKind kind : shuffled(Stream.of(FaultKind.SHUTDOWN, FaultKind.KILL))) {
 			this.faults.add(Fault.at(Point.RUN_BEGINS, kind, 29_000, 1000));
 		}
@@ -354,10 +341,6 @@ public final class ScenarioGenerator {
 
 	void addDeployment(FaultKind kind) {
 		this.jobs.add(JobKind.DEPLOYED);
-		if (kind != FaultKind.UPGRADE) {
-			// Only the history shows whether the job has kept its runs
-			this.settings.remove(Setting.NO_HISTORY);
-		}
 		long from = FIRST_MILLIS + this.random.nextLong(20_000);
 		this.faults.add(Fault.on(Fault.ALL, kind, from, this.random.nextLong(1000, 15_000), 0));
 		if (kind == FaultKind.UPGRADE) {

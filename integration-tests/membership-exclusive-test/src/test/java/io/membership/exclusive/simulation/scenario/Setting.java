@@ -9,9 +9,6 @@ public enum Setting {
 	/** The instances coordinate through the database alone. */
 	NO_CLUSTER,
 
-	/** The tables of the run history are missing. */
-	NO_HISTORY,
-
 	/** The history keeps only a few runs of a job, so their rows are reused. */
 	SHORT_HISTORY,
 
