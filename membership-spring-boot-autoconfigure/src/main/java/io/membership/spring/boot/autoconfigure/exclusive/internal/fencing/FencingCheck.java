@@ -188,9 +188,8 @@ public final class FencingCheck {
 	}
 
 	private boolean lockRow(ExclusiveRun run, StatementExecutor executor) throws SQLException {
-		RunRecord unmarked = run.recordToMark();
-		RunRecord record = this.storage.recordsRuns() ? unmarked : null;
-		RunRecord cron = run.marksCronRow() ? unmarked : null;
+		RunRecord record = run.recordToMark();
+		RunRecord cron = run.marksCronRow() ? record : null;
 		if (dialect() == SqlDialect.POSTGRESQL) {
 			return lockOnPostgreSql(run.heldLease(), record, cron, executor);
 		}

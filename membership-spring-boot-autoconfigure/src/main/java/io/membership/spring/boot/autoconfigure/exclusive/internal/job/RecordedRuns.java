@@ -17,7 +17,7 @@ final class RecordedRuns {
 
 	private StoredJobState history;
 
-	private boolean hasRunHistory;
+	private boolean isLoaded;
 
 	/**
 	 * The lease (one acquisition of the lock) that this process held when it last read
@@ -46,8 +46,8 @@ final class RecordedRuns {
 		return this.history;
 	}
 
-	boolean hasRunHistory() {
-		return this.hasRunHistory;
+	boolean isLoaded() {
+		return this.isLoaded;
 	}
 
 	boolean needsUpdate() {
@@ -57,21 +57,15 @@ final class RecordedRuns {
 	/**
 	 * Applies the job's state as read from the database.
 	 * <p>
-	 * The in-memory record of the latest run is kept in two cases:
-	 * <ul>
-	 * <li>This instance started that run under the lease that it still holds. The
-	 * in-memory record may then be newer than the stored record.</li>
-	 * <li>The database has no run history tables.</li>
-	 * </ul>
+	 * The in-memory record of the latest run is kept if this instance started that run
+	 * under the lease that it still holds. It may then be newer than the stored record.
 	 * @param held the lease, if this instance holds the lock
-	 * @param recorded whether the database has the run history tables
 	 */
-	void update(StoredJobState stored, @Nullable HeldLease held, boolean recorded) {
+	void update(StoredJobState stored, @Nullable HeldLease held) {
 		RunRecord own = this.history.last();
-		boolean keepsOwn = !recorded
-				|| (held != null && held == this.lease && own != null && own.epoch() == held.epoch());
+		boolean keepsOwn = held != null && held == this.lease && own != null && own.epoch() == held.epoch();
 		this.history = keepsOwn ? stored.with(own) : stored;
-		this.hasRunHistory = recorded;
+		this.isLoaded = true;
 		this.lease = held;
 		this.needsUpdate = false;
 	}
