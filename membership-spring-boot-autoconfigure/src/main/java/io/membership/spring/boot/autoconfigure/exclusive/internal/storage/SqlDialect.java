@@ -61,6 +61,27 @@ public enum SqlDialect {
 		return (this == MARIADB || this == MYSQL) ? " FORCE INDEX (PRIMARY)" : "";
 	}
 
+	/**
+	 * Returns an expression for the first eight bytes of the SHA-256 hash of a text in
+	 * UTF-8, as a signed number.
+	 */
+	String hash(String text) {
+		return switch (this) {
+			case POSTGRESQL -> "('x' || LEFT(ENCODE(SHA256(CONVERT_TO(" + text + ", 'UTF8')), 'hex'), 16))::BIT(64)::BIGINT";
+			case MARIADB, MYSQL -> "CAST(CONV(LEFT(SHA2(" + text + ", 256), 16), 16, -10) AS SIGNED)";
+			case H2 -> "CAST(SUBSTRING(HASH('SHA-256', CAST(" + text + " AS VARCHAR)), 1, 8) AS BIGINT)";
+		};
+	}
+
+	/** Returns an expression for a text that differs whenever one of the columns does. */
+	String rowText(String columns) {
+		return switch (this) {
+			case POSTGRESQL -> "ROW(" + columns + ")::TEXT";
+			case MARIADB, MYSQL -> "JSON_ARRAY(" + columns + ")";
+			case H2 -> "JSON_ARRAY(" + columns + " NULL ON NULL)";
+		};
+	}
+
 	public static @Nullable SqlDialect of(DatabaseMetaData database) throws SQLException {
 		return switch (database.getDatabaseProductName()) {
 			case "PostgreSQL" -> POSTGRESQL;
