@@ -166,6 +166,15 @@ class DatabaseContractTests {
 		}
 
 		@Nested
+		class ChangedRows extends ChangedRowsContract {
+
+			ChangedRows() {
+				super(databases());
+			}
+
+		}
+
+		@Nested
 		class MissingRunTables extends MissingRunTablesContract {
 
 			MissingRunTables() {

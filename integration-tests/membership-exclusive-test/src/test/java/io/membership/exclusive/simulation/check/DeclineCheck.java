@@ -48,7 +48,7 @@ record DeclineCheck(Journal journal, Verdict verdict, JobKind job, String lock) 
 			}
 		}
 		this.journal.rowsOf(this.lock).forEach(this::verifyReason);
-verifyTriggerTimes();
+		verifyTriggerTimes();
 	}
 
 	private void verifyNoRunBegins(Period period, List<Run> runs) {
@@ -76,8 +76,8 @@ verifyTriggerTimes();
 	private void verifyStop(Period period, Run run) {
 		for (Run.Answer answer : run.answers) {
 			long time = answer.time();
-			if (time > period.from() && time < period.until()
-					&& this.journal.hasOnlySwitches(time, time) && isAcceptedWithin(time - HANDOVER_MILLIS, time)) {
+			if (time > period.from() && time < period.until() && this.journal.hasOnlySwitches(time, time)
+					&& isAcceptedWithin(time - HANDOVER_MILLIS, time)) {
 				this.verdict.require(Promise.INVALID_LEASE_STOPS_THE_JOB, !answer.isValid(), answer, "came in", period,
 						"in", run);
 			}

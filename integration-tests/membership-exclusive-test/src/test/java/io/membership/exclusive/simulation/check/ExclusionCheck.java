@@ -117,12 +117,11 @@ record ExclusionCheck(Journal journal, Verdict verdict, JobKind job, String lock
 
 	private void verifyRepetition(Run run, Run later) {
 		boolean isScheduled = !this.job.schedule().isUnscheduled();
-boolean mayResume = this.job.has(Trait.RESUMABLE) || run.wasAskedToStop();
+		boolean mayResume = this.job.has(Trait.RESUMABLE) || run.wasAskedToStop();
 		if (isScheduled && later.trigger == run.trigger && this.job != JobKind.LOOP && later.epoch >= run.epoch) {
 			this.verdict.require(Promise.COMMITTED_RUN_IS_NOT_REPEATED, run.commits.isEmpty() || mayResume, later,
 					"repeats", run);
-			this.verdict.require(Promise.NO_LATE_RUN, this.job != JobKind.NO_CATCH_UP, later, "repeats",
-					run);
+			this.verdict.require(Promise.NO_LATE_RUN, this.job != JobKind.NO_CATCH_UP, later, "repeats", run);
 		}
 	}
 

@@ -117,11 +117,10 @@ record RecoveryCheck(Journal journal, Verdict verdict, JobKind job, String lock)
 
 	/** The preferred instance asks for the lock only for a short time after its call. */
 	private boolean hasShortRun() {
-		return this.job != JobKind.REQUESTED
-				&& this.journal.runsOf(this.lock)
-					.stream()
-					.anyMatch((run) -> run.begin > this.journal.recoveredAt()
-							&& run.end < this.journal.now() - LATE_MILLIS && run.end - run.begin < 1000);
+		return this.job != JobKind.REQUESTED && this.journal.runsOf(this.lock)
+			.stream()
+			.anyMatch((run) -> run.begin > this.journal.recoveredAt() && run.end < this.journal.now() - LATE_MILLIS
+					&& run.end - run.begin < 1000);
 	}
 
 	/** An instance whose last run got no connection does not ask for the lock. */

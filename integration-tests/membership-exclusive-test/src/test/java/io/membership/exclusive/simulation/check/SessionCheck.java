@@ -133,10 +133,9 @@ record SessionCheck(Journal journal, Verdict verdict) {
 	}
 
 	private boolean isRecordedFor(Session session, Run run) {
-		return run.job != JobKind.COMPUTED
-				&& this.journal.tenure(run.lock, run.epoch, run.begin)
-					.filter((tenure) -> tenure.session == session)
-					.isPresent();
+		return run.job != JobKind.COMPUTED && this.journal.tenure(run.lock, run.epoch, run.begin)
+			.filter((tenure) -> tenure.session == session)
+			.isPresent();
 	}
 
 	/**

@@ -144,8 +144,7 @@ record TakeoverCheck(Journal journal, Verdict verdict) {
 	}
 
 	private long dueTimeOfStall(JobKind job, long idleSince) {
-		boolean isCalledElsewhere = !this.journal.scenario.has(Setting.ONE_THREAD)
-				&& job.schedule().isCron()
+		boolean isCalledElsewhere = !this.journal.scenario.has(Setting.ONE_THREAD) && job.schedule().isCron()
 				&& job != JobKind.NO_CATCH_UP;
 		return isCalledElsewhere ? job.schedule().next(idleSince + 200) + STALL_MILLIS : Journal.NEVER;
 	}

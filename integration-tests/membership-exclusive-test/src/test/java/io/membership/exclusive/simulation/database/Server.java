@@ -36,7 +36,8 @@ final class Server implements AutoCloseable {
 
 	private final boolean isPostgreSql;
 
-	private final List<String> tables = List.of("EFFECT", "MEMBERSHIP_SESSION", "MEMBERSHIP_WORK", "MEMBERSHIP_CRON", "MEMBERSHIP_JOB", "MEMBERSHIP_RUN");
+	private final List<String> tables = List.of("EFFECT", "MEMBERSHIP_SESSION", "MEMBERSHIP_WORK", "MEMBERSHIP_CRON",
+			"MEMBERSHIP_JOB", "MEMBERSHIP_RUN");
 
 	private final List<Connection> opened = new ArrayList<>();
 

@@ -139,10 +139,10 @@ final class TableObserver {
 
 	private void readRuns() {
 		this.admin
-				.query("SELECT j.WORK_NAME, r.* FROM MEMBERSHIP_RUN r JOIN MEMBERSHIP_JOB j ON j.JOB = r.JOB",
-						(row, index) -> run(row))
-				.forEach((row) -> this.journal.rows.put(List.of(row.jobKey(), row.sequence()), row));
-}
+			.query("SELECT j.WORK_NAME, r.* FROM MEMBERSHIP_RUN r JOIN MEMBERSHIP_JOB j ON j.JOB = r.JOB",
+					(row, index) -> run(row))
+			.forEach((row) -> this.journal.rows.put(List.of(row.jobKey(), row.sequence()), row));
+	}
 
 	private static RunRow run(ResultSet row) throws SQLException {
 		return new RunRow(row.getString("WORK_NAME"), row.getString("JOB"), row.getLong("SEQ"),

@@ -59,7 +59,7 @@ public final class LockStatusReporter {
 		SessionRow holder = this.snapshot.holder(lockName);
 		List<SessionRow> candidates = this.hints.candidates(lockName, this.snapshot, this.ownSession.id());
 		String next = candidates.stream()
-			.filter((session) -> !session.equals(holder))
+			.filter((session) -> !isHolder(session, holder))
 			.map(SessionRow::uri)
 			.findFirst()
 			.orElse(null);
@@ -69,6 +69,10 @@ public final class LockStatusReporter {
 		}
 		return new WorkStatus(lockName, (holder != null) ? holder.uri() : null, row.epoch(),
 				Instant.ofEpochMilli(row.acquiredAt()), row.reason(), next, waiting, jobs);
+	}
+
+	private static boolean isHolder(SessionRow session, @Nullable SessionRow holder) {
+		return holder != null && session.id() == holder.id();
 	}
 
 	private String waitingReason(String lockName, @Nullable SessionRow holder, List<SessionRow> candidates) {
@@ -85,7 +89,7 @@ public final class LockStatusReporter {
 			return "the lock is held only during a run";
 		}
 		if (!this.election.isBlockedByCommit(lockName)
-				&& candidates.stream().allMatch((session) -> session.equals(holder))) {
+				&& candidates.stream().allMatch((session) -> isHolder(session, holder))) {
 			return (holder != null) ? "no other instance is a candidate for the lock"
 					: "no instance is a candidate for the lock";
 		}
@@ -93,7 +97,7 @@ public final class LockStatusReporter {
 			return this.election.isBlockedByCommit(lockName) ? "a former holder is paused in a commit"
 					: "the next instance is about to take over";
 		}
-		if (candidates.get(0).equals(holder)) {
+		if (isHolder(candidates.get(0), holder)) {
 			return "the holder is the preferred instance";
 		}
 		return (candidates.get(0).profile().requestedLocks().contains(lockName)

@@ -67,7 +67,8 @@ public enum SqlDialect {
 	 */
 	String hash(String text) {
 		return switch (this) {
-			case POSTGRESQL -> "('x' || LEFT(ENCODE(SHA256(CONVERT_TO(" + text + ", 'UTF8')), 'hex'), 16))::BIT(64)::BIGINT";
+			case POSTGRESQL ->
+				"('x' || LEFT(ENCODE(SHA256(CONVERT_TO(" + text + ", 'UTF8')), 'hex'), 16))::BIT(64)::BIGINT";
 			case MARIADB, MYSQL -> "CAST(CONV(LEFT(SHA2(" + text + ", 256), 16), 16, -10) AS SIGNED)";
 			case H2 -> "CAST(SUBSTRING(HASH('SHA-256', CAST(" + text + " AS VARCHAR)), 1, 8) AS BIGINT)";
 		};
