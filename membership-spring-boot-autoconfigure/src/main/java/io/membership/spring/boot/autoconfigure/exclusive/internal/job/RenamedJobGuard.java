@@ -66,7 +66,7 @@ public final class RenamedJobGuard {
 	}
 
 	private boolean isKnownToDiffer(JobRow row, ExclusiveJob job, ExclusiveTablesSnapshot snapshot) {
-		List<JobBinding> bindings = snapshot.bindings()
+		List<JobBinding> bindings = snapshot.bindings(row.lockName())
 			.stream()
 			.filter((binding) -> binding.key().equals(row.key()) && binding.application().equals(this.application))
 			.toList();
