@@ -94,9 +94,10 @@ class ExclusiveTablesQueryTests {
 	@Test
 	void bindingsAreInTheOrderOfTheirRows() throws SQLException {
 		this.database.execute("INSERT INTO MEMBERSHIP_JOB SELECT X, ' binding/1', X, NULL, 'a b c only', 0, 0"
-				+ " FROM SYSTEM_RANGE(10, 29)");
+				+ " FROM SYSTEM_RANGE(100, 299)");
+		read();
 		assertThat(read().bindings()).map(JobBinding::key)
-			.isEqualTo(IntStream.range(10, 30).mapToObj(String::valueOf).toList());
+			.isEqualTo(IntStream.range(100, 300).mapToObj(String::valueOf).toList());
 	}
 
 	@Test
@@ -149,6 +150,15 @@ class ExclusiveTablesQueryTests {
 		ExclusiveTablesSnapshot snapshot = read();
 		assertThat(snapshot.offers("job", 1)).containsExactly(offer);
 		assertThat(snapshot.openSession(1).jobOffers()).isSameAs(read().openSession(2).jobOffers());
+	}
+
+	@Test
+	void rowsOfALockAreLookedUpWithoutAScan() throws SQLException {
+		addCronRows();
+		this.storage.openSession(1, offering("a"));
+		ExclusiveTablesSnapshot snapshot = read();
+		assertThat(snapshot.crons("a")).hasSize(1000).isSameAs(snapshot.crons("a"));
+		assertThat(snapshot.sessionsAt("a:1")).hasSize(1).isSameAs(snapshot.sessionsAt("a:1"));
 	}
 
 	private void addCronRows() {
