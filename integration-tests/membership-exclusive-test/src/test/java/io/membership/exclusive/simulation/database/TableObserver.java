@@ -138,12 +138,10 @@ final class TableObserver {
 	}
 
 	private void readRuns() {
-		if (!this.journal.scenario.has(Setting.NO_HISTORY)) {
-			this.admin
-				.query("SELECT j.WORK_NAME, r.* FROM MEMBERSHIP_RUN r JOIN MEMBERSHIP_JOB j ON j.JOB = r.JOB",
-						(row, index) -> run(row))
-				.forEach((row) -> this.journal.rows.put(List.of(row.jobKey(), row.sequence()), row));
-		}
+		this.admin
+			.query("SELECT j.WORK_NAME, r.* FROM MEMBERSHIP_RUN r JOIN MEMBERSHIP_JOB j ON j.JOB = r.JOB",
+					(row, index) -> run(row))
+			.forEach((row) -> this.journal.rows.put(List.of(row.jobKey(), row.sequence()), row));
 	}
 
 	private static RunRow run(ResultSet row) throws SQLException {
