@@ -11,7 +11,6 @@ import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerProperties;
 import org.springframework.cloud.client.loadbalancer.Request;
-import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerRetryPolicy;
@@ -71,8 +70,8 @@ final class SingleSendPolicy extends RetryableExchangeFilterFunctionLoadBalancer
 			SingleSendPolicy policy = STARTING.get();
 			STARTING.remove();
 			if (policy != null && request.getContext() instanceof RequestDataContext context
-					&& context.getClientRequest() instanceof RequestData data) {
-				HttpMethod method = data.getHttpMethod();
+					&& context.getClientRequest() != null) {
+				HttpMethod method = context.getClientRequest().getHttpMethod();
 				policy.mustSendOnce = NOT_IDEMPOTENT.contains(method) && !policy.canRetryOnMethod(method);
 			}
 		}

@@ -38,9 +38,9 @@ import static org.assertj.core.api.Assertions.assertThatException;
 /** Tests for {@link SingleSendPolicy}, with Spring Cloud's filter for WebClient. */
 class SingleSendPolicyTests {
 
-	private static final IOException BROKEN = new IOException("Connection reset");
+	private final IOException broken = new IOException("Connection reset");
 
-	private static final ConnectException REFUSED = new ConnectException("Connection refused");
+	private final ConnectException refused = new ConnectException("Connection refused");
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
@@ -55,7 +55,7 @@ class SingleSendPolicyTests {
 		this.runner.withPropertyValues("spring.cloud.loadbalancer.retry.max-retries-on-same-service-instance=1")
 			.run((context) -> {
 				for (HttpMethod method : List.of(HttpMethod.POST, HttpMethod.PATCH)) {
-					assertThat(attempts(context, method, BROKEN)).as(method.name()).isOne();
+					assertThat(attempts(context, method, this.broken)).as(method.name()).isOne();
 				}
 			});
 	}
@@ -71,20 +71,20 @@ class SingleSendPolicyTests {
 	@Test
 	void postIsRepeatedUntilItConnects() {
 		this.runner.run((context) -> {
-			assertThat(attempts(context, HttpMethod.POST, REFUSED)).isEqualTo(3);
-			assertThat(attempts(context, HttpMethod.POST, REFUSED, BROKEN)).isEqualTo(2);
+			assertThat(attempts(context, HttpMethod.POST, this.refused)).isEqualTo(3);
+			assertThat(attempts(context, HttpMethod.POST, this.refused, this.broken)).isEqualTo(2);
 		});
 	}
 
 	@Test
 	void getIsRepeatedAfterABrokenConnection() {
-		this.runner.run((context) -> assertThat(attempts(context, HttpMethod.GET, BROKEN)).isEqualTo(3));
+		this.runner.run((context) -> assertThat(attempts(context, HttpMethod.GET, this.broken)).isEqualTo(3));
 	}
 
 	@Test
 	void applicationCanAskToRepeatAPost() {
 		this.runner.withPropertyValues("spring.cloud.loadbalancer.clients.orders.retry.retry-on-all-operations=true")
-			.run((context) -> assertThat(attempts(context, HttpMethod.POST, BROKEN)).isGreaterThan(1));
+			.run((context) -> assertThat(attempts(context, HttpMethod.POST, this.broken)).isGreaterThan(1));
 	}
 
 	@Test
@@ -93,13 +93,13 @@ class SingleSendPolicyTests {
 			.withBean(LoadBalancerRetryPolicy.Factory.class,
 					() -> (_) -> new RetryableExchangeFilterFunctionLoadBalancerRetryPolicy(
 							new LoadBalancerProperties()))
-			.run((context) -> assertThat(attempts(context, HttpMethod.POST, BROKEN)).isEqualTo(3));
+			.run((context) -> assertThat(attempts(context, HttpMethod.POST, this.broken)).isEqualTo(3));
 	}
 
 	@Test
 	void idempotentMethodsAreStillRepeated() {
 		this.runner.run((context) -> assertThat(List.of(HttpMethod.PUT, HttpMethod.DELETE, HttpMethod.HEAD))
-			.allSatisfy((method) -> assertThat(attempts(context, method, BROKEN)).isGreaterThan(1)));
+			.allSatisfy((method) -> assertThat(attempts(context, method, this.broken)).isGreaterThan(1)));
 	}
 
 	/**
