@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.membership.spring.boot.autoconfigure.exclusive.MembershipExclusiveProperties;
+import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveSettings;
 
 /** Writes a {@link Build} with a known fault, which the simulator must find. */
 final class FaultyBuild {
@@ -28,7 +28,7 @@ final class FaultyBuild {
 	 * it replaces a lost holder too late.
 	 */
 	static String withLateTakeover(Path directory) throws IOException {
-		String name = MembershipExclusiveProperties.class.getName().replace('.', '/') + ".class";
+		String name = ExclusiveSettings.class.getName().replace('.', '/') + ".class";
 		CodeTransform triple = (code, element) -> {
 			if (element instanceof ReturnInstruction) {
 				code.loadConstant(3L)
@@ -41,7 +41,7 @@ final class FaultyBuild {
 			Files.createDirectories(file.getParent());
 			Files.write(file, ClassFile.of()
 				.transformClass(ClassFile.of().parse(original.readAllBytes()), ClassTransform
-					.transformingMethodBodies((method) -> method.methodName().equalsString("getLease"), triple)));
+					.transformingMethodBodies((method) -> method.methodName().equalsString("lease"), triple)));
 		}
 		return directory.toString();
 	}

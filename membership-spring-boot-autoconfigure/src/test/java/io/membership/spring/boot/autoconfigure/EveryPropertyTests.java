@@ -133,6 +133,8 @@ class EveryPropertyTests {
 				.getName()
 				.equals(ConditionalOnMembershipBooleanProperty.class.getName()))
 			.isNotEmpty()
+			// This property has no default, because the management port decides
+			.filteredOn((condition) -> !condition.getString("name").equals("membership.dashboard.on-management-port"))
 			.allSatisfy((condition) -> assertThat(read(condition.getString("name"), ""))
 				.isEqualTo(condition.getBoolean("matchIfMissing")));
 	}
