@@ -39,9 +39,10 @@ final class FaultyBuild {
 		try (InputStream original = FaultyBuild.class.getClassLoader().getResourceAsStream(name)) {
 			Path file = directory.resolve(name);
 			Files.createDirectories(file.getParent());
-			Files.write(file, ClassFile.of()
-				.transformClass(ClassFile.of().parse(original.readAllBytes()), ClassTransform
-					.transformingMethodBodies((method) -> method.methodName().equalsString("lease"), triple)));
+			Files.write(file,
+					ClassFile.of()
+						.transformClass(ClassFile.of().parse(original.readAllBytes()), ClassTransform
+							.transformingMethodBodies((method) -> method.methodName().equalsString("lease"), triple)));
 		}
 		return directory.toString();
 	}
