@@ -55,7 +55,7 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener, SmartIn
 		publish(new DefaultLeaderEventPublisher(publisher), new RoleContext(role, isGranted), isGranted);
 	}
 
-	private void publish(LeaderEventPublisher events, Context context, boolean isGranted) {
+	private void publish(LeaderEventPublisher events, RoleContext context, boolean isGranted) {
 		if (isGranted) {
 			events.publishOnGranted(this, context, context.getRole());
 		}
