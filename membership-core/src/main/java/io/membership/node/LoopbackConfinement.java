@@ -25,13 +25,15 @@ import org.slf4j.LoggerFactory;
  * <p>
  * The decision is made while the node is stopped, and holds until it stops again.
  */
-final class LoopbackConfinement {
+public final class LoopbackConfinement {
 
 	private static final Logger logger = LoggerFactory.getLogger(LoopbackConfinement.class);
 
 	private static final String NO_KEY = "This node has no encryption key";
 
 	private static final String GUESSABLE_KEY = "This node's encryption key is very short, or is a reference that nothing has resolved";
+
+	private static final String STARTED_WITHOUT_KEY = "This node was started without a strong encryption key";
 
 	private final Platform platform;
 
@@ -44,7 +46,7 @@ final class LoopbackConfinement {
 	/** No other host reaches a simulated node, or one that binds loopback anyway. */
 	private final boolean isUnreachable;
 
-	private boolean isEncryptionChosen;
+	private volatile boolean isPlaintextChosen;
 
 	/** Why any host could join, or {@code null} if the node is not confined. */
 	private volatile @Nullable String weakness;
@@ -54,7 +56,7 @@ final class LoopbackConfinement {
 		this.address = settings.address();
 		this.configuredSeeds = settings.seeds();
 		this.hasSnapshotFile = settings.snapshotFile() != null;
-		this.isEncryptionChosen = settings.isEncryptionChosen();
+		this.isPlaintextChosen = settings.isPlaintextChosen();
 		String bindHost = this.address.bindHost();
 		this.isUnreachable = this.platform instanceof SeededPlatform
 				|| (bindHost != null && Loopback.isLoopback(bindHost));
@@ -64,20 +66,44 @@ final class LoopbackConfinement {
 		return this.weakness != null;
 	}
 
-	/** Records that the application has changed the encryption of the built node. */
-	void onEncryptionChanged() {
-		this.isEncryptionChosen = true;
+	/**
+	 * Checks a lookup, which would trust any host that answers in a seed's place.
+	 * @throws UnprotectedNodeException if a seed is another host's
+	 */
+	public static void checkLookup(NodeSettings settings) {
+		LoopbackConfinement confinement = new LoopbackConfinement(settings);
+		confinement.weakness = confinement.findWeakness(settings.encryption());
+		settings.seeds().listed().forEach(confinement::checkAddress);
+	}
+
+	/**
+	 * Records that the application has set complete settings. A missing key alone is no
+	 * such choice, because an unset variable gives one by accident.
+	 */
+	void onEncryptionSet(Encryption encryption) {
+		this.isPlaintextChosen = !encryption.isOn();
+	}
+
+	/** Corrects the messages of a running node that has got a strong key. */
+	void onChangedWhileRunning(Encryption encryption) {
+		if (isConfined() && findWeakness(encryption) == null && !STARTED_WITHOUT_KEY.equals(this.weakness)) {
+			this.weakness = STARTED_WITHOUT_KEY;
+			logger.info("{}, so it stays on loopback until it is restarted", STARTED_WITHOUT_KEY);
+		}
 	}
 
 	/** Chooses the address that the stopped node will bind. */
 	void decide(Encryption encryption) {
-		this.weakness = this.isUnreachable ? null : findWeakness(encryption);
+		this.weakness = findWeakness(encryption);
 		this.address.setDefaultBindHost(isConfined() ? expectedLoopbackHost() : null);
 	}
 
 	private @Nullable String findWeakness(Encryption encryption) {
-		if (!this.isEncryptionChosen) {
-			return NO_KEY;
+		if (this.isUnreachable) {
+			return null;
+		}
+		if (!encryption.isOn()) {
+			return this.isPlaintextChosen ? null : NO_KEY;
 		}
 		return hasOnlyGuessableKeys(encryption) ? GUESSABLE_KEY : null;
 	}

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param seeds the seeds to contact
  * @param options the initial protocol options
  * @param encryption the initial encryption settings
- * @param isEncryptionChosen whether the application has set a key, or has turned
- * encryption off on purpose
+ * @param isPlaintextChosen whether the application has turned encryption off on purpose
  * @param clusterName the name of the cluster
  * @param acceptedClusterNames other cluster names whose members are accepted
  * @param payload the node's metadata
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowsUnprotectedMessages whether messages are allowed with any cipher
  */
 public record NodeSettings(Platform platform, NodeAddressManager address, SeedSettings seeds, MembershipOptions options,
-		Encryption encryption, boolean isEncryptionChosen, String clusterName, Set<String> acceptedClusterNames,
+		Encryption encryption, boolean isPlaintextChosen, String clusterName, Set<String> acceptedClusterNames,
 		Map<String, @Nullable Object> payload, Set<MemberUri> allowedMembers, Set<CidrBlock> allowedNetworks,
 		@Nullable Path snapshotFile, List<MembershipObserver> observers, List<MembershipListener> listeners,
 		MembershipTransport transport, BooleanSupplier serversStarted, boolean allowsUnprotectedMessages) {

@@ -3,6 +3,7 @@ package io.membership.node;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -130,7 +131,8 @@ class LoopbackConfinementTests {
 	void nodeThatRunsOnLoopbackRefusesAnotherHostEvenAfterItGotAKey() {
 		try (Membership node = builder().start()) {
 			node.setEncryptionKey(STRONG);
-			assertThatExceptionOfType(UnprotectedNodeException.class).isThrownBy(() -> node.addMember(OTHER_HOST));
+			assertThatExceptionOfType(UnprotectedNodeException.class).isThrownBy(() -> node.addMember(OTHER_HOST))
+				.withMessageContaining("was started without");
 			assertThatExceptionOfType(UnprotectedNodeException.class).isThrownBy(() -> node.reinit("app2", 3301));
 		}
 	}
@@ -141,6 +143,32 @@ class LoopbackConfinementTests {
 			assertThatIllegalArgumentException().isThrownBy(() -> node.setEncryptionKey(GUESSABLE));
 			assertThat(node.encryptionKey()).contains(STRONG);
 		}
+	}
+
+	@Test
+	void onlyCompleteSettingsTurnEncryptionOff() {
+		try (Membership node = builder().encryptionKey(STRONG).build()) {
+			node.setEncryptionKey(null);
+			node.updateEncryption((encryption) -> encryption.install(STRONG));
+			node.start();
+			assertThat(this.requestedAddresses).containsOnly("127.0.0.1");
+			node.leave();
+			node.setEncryption(Encryption.NONE);
+			node.start();
+			assertThat(this.requestedAddresses).last().isEqualTo(WILDCARD);
+		}
+	}
+
+	@Test
+	void missingKeyKeepsAnExplicitChoice() {
+		assertThat(boundAddress(builder().encryption(Encryption.NONE).encryptionKey((String) null)))
+			.isEqualTo(WILDCARD);
+	}
+
+	@Test
+	void lookupWithoutAKeyAsksNoOtherHost() {
+		assertThatExceptionOfType(UnprotectedNodeException.class)
+			.isThrownBy(() -> builder().seeds(OTHER_HOST).find((_) -> true, Duration.ofMillis(1)));
 	}
 
 	private String boundAddress(MembershipBuilder builder) {

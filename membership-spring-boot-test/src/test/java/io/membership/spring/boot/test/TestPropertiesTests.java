@@ -67,6 +67,12 @@ class TestPropertiesTests {
 		}
 
 		@Test
+		void clearsTheSettingsThatWouldExcludeAPeerOnLoopback(@Autowired Environment environment) {
+			assertThat(environment.getProperty("membership.allowed-networks")).isEmpty();
+			assertThat(environment.getProperty("membership.advertise.host")).isEmpty();
+		}
+
+		@Test
 		void hasNoInMemoryCluster(@Autowired ApplicationContext context) {
 			assertThat(context.getBeanProvider(TestMesh.class).getIfAvailable()).isNull();
 			assertThat(context.getBeanProvider(VirtualNetwork.class).getIfAvailable()).isNull();

@@ -12,6 +12,7 @@ import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipTransport;
 import io.membership.Seed;
+import io.membership.node.UnprotectedNodeException;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.EncryptionFactory;
 import io.membership.spring.boot.autoconfigure.internal.property.ListPropertyParser;
@@ -78,10 +79,13 @@ public final class BootstrapMemberLookup {
 		String address = this.properties.getAddress();
 		MembershipBuilder builder = Membership.builder()
 			.bindAddress(StringUtils.hasText(address) ? address : null)
-			.encryption(EncryptionFactory.create(this.properties.getEncryption()))
 			.clusterName(this.properties.getClusterName())
 			.acceptedClusterNames(this.properties.getAcceptClusterNames())
 			.seeds(this.seeds);
+		boolean lacksKey = EncryptionFactory.lacksKey(this.properties.getEncryption());
+		if (!lacksKey) {
+			builder.encryption(EncryptionFactory.create(this.properties.getEncryption()));
+		}
 		applyIfKnown("membership.transport", MembershipTransport.class, builder::transport);
 		applyIfKnown("membership.port", Integer.class, builder::port);
 		applyIfKnown("membership.advertise.port", Integer.class, builder::advertisedPort);
@@ -90,7 +94,12 @@ public final class BootstrapMemberLookup {
 				builder.advertisedHost(MemberUri.of(host.trim(), 0).host());
 			}
 		});
-		return builder.find(filter, timeout);
+		try {
+			return builder.find(filter, timeout);
+		}
+		catch (UnprotectedNodeException ex) {
+			throw EncryptionFactory.unprotectedFailure(ex.problem(), !lacksKey);
+		}
 	}
 
 	/**

@@ -51,8 +51,12 @@ record RefreshableSettings(MembershipOptions options, Encryption encryption, Lis
 	 * Applies these settings to a builder, except for the payload, which customizer beans
 	 * may still change.
 	 */
-	void configure(MembershipBuilder builder) {
-		builder.encryption(this.encryption).options(this.options);
+	void configure(MembershipBuilder builder, boolean lacksKey) {
+		// Unlike an explicit Encryption.NONE, a missing key keeps the node on loopback
+		if (!lacksKey) {
+			builder.encryption(this.encryption);
+		}
+		builder.options(this.options);
 		builder.allowedMembers(this.allowedMembers).allowedNetworks(this.allowedNetworks);
 	}
 
