@@ -40,7 +40,7 @@ public final class RoleRaces {
 				candidate.changeOwners();
 			}, () -> {
 				ShutdownDeadline.Work work = candidate.beginClosing(child);
-				Race.await(work.hasEnded()::getAsBoolean, () -> "The child does not close");
+				Race.await(work.hasEnded(), () -> "The child does not close");
 				Race.check(events.equals(List.of(true, false)), () -> "The child has received " + events);
 			});
 			candidate.awaitQueuedTasks();

@@ -16,15 +16,17 @@ final class SchedulerBacklog {
 	/** A shorter delay, as by a garbage collection, is made up for as in Spring. */
 	static final long MIN_PAUSE_MILLIS = 5000;
 
-	/** The time of the latest heartbeat or call, or 0. */
-	private long activeAt;
+	/**
+	 * The monotonic time of the latest heartbeat or call. The scheduler uses that time
+	 * too, so it makes no burst after a suspension or a step of a clock.
+	 */
+	private @Nullable Long activeAt;
 
 	private long calls;
 
-	void onHeartbeat(@Nullable JobSchedule schedule) {
+	void onHeartbeat(@Nullable JobSchedule schedule, long now) {
 		if (schedule instanceof IntervalSchedule interval && interval.isRate()) {
-			long now = interval.now();
-			if (this.activeAt != 0 && now - this.activeAt >= MIN_PAUSE_MILLIS) {
+			if (this.activeAt != null && now - this.activeAt >= MIN_PAUSE_MILLIS) {
 				this.calls += (now - this.activeAt) / Math.max(1, interval.period().toMillis());
 			}
 			this.activeAt = now;
@@ -32,9 +34,9 @@ final class SchedulerBacklog {
 	}
 
 	/** Records a call by the scheduler, and returns whether it was due during a pause. */
-	boolean takeCall(@Nullable JobSchedule schedule) {
+	boolean takeCall(@Nullable JobSchedule schedule, long now) {
 		// After a pause, the call can precede the heartbeat
-		onHeartbeat(schedule);
+		onHeartbeat(schedule, now);
 		if (this.calls == 0) {
 			return false;
 		}

@@ -29,6 +29,11 @@ public final class DatabaseClock {
 		this.offset = Math.min(Math.max(this.offset, databaseMillis - this.clock.millis()), databaseMillis - sent);
 	}
 
+	/** Returns the local time, which no correction changes. */
+	public long monotonicMillis() {
+		return this.clock.millis();
+	}
+
 	/** Returns the milliseconds since 1970. */
 	public long millis() {
 		return this.clock.millis() + this.offset;

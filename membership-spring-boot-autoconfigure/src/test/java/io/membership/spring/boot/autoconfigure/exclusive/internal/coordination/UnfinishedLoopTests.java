@@ -85,6 +85,18 @@ class UnfinishedLoopTests extends AbstractJobProcessTests {
 	}
 
 	@Test
+	void callerThatDoesOtherWorkAfterItsOnlyCallLeavesItCompleted() {
+		call(InterruptedRunPolicy.DEFAULT, JobProcess.NOTHING);
+		for (int second = 0; second < 12; second++) {
+			this.database.advance(1000);
+			this.process.heartbeat();
+		}
+		this.process.loseSession();
+		start().hourlyJob(LOCK);
+		assertThat(outcomes()).containsExactly("completed");
+	}
+
+	@Test
 	void crashAfterTheLoopLeavesItCompleted() {
 		call(InterruptedRunPolicy.DEFAULT, JobProcess.NOTHING);
 		this.process.heartbeat();

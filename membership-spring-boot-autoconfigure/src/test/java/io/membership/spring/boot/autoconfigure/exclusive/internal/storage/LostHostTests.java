@@ -88,9 +88,16 @@ class LostHostTests {
 
 	/** PgBouncer reports its limit of clients as a failure of the connection. */
 	@Test
+	void poolIsUsedAlthoughAProxyRefusesFurtherClients() throws SQLException {
+		refuseLogins("08P01");
+		this.connection.open(this.unanswered, null);
+		assertThat(usesAnOldConnection()).isTrue();
+	}
+
+	@Test
 	void fullPoolIsUsedAlthoughLoginsFailAsInAnOutage() throws SQLException {
 		this.pool.setMaximumPoolSize(2);
-		refuseLogins("08P01");
+		refuseLogins("08001");
 		this.connection.open(this.unanswered, null);
 		assertThat(usesAnOldConnection()).isTrue();
 	}
