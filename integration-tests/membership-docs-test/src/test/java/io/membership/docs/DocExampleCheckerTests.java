@@ -40,7 +40,7 @@ class DocExampleCheckerTests {
 					yaml       | membership: { port: high }                             | Failed to bind
 					yaml       | membership: { seeds: "a:b:c" }                         | membership.seeds
 					yaml       | membership: { protocol-period: 0s }                    | membership.protocol-period
-					yaml       | { apiVersion: v1, kind: Service, spec: { a: b } }      | Unrecognized field
+					yaml       | { apiVersion: v1, kind: Service, spec: { a: b } }      | Unrecognized property
 					yaml       | { apiVersion: v2, kind: Service }                      | Unknown kind
 					yaml       | services: { a: { environment: { MEMBERSHIP_SEED: a } } } | No property is called membership.seed
 					yaml       | services: { a: { MEMBERSHIP_SEEDS: a } }               | has no environment

@@ -21,6 +21,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.util.JavacTask;
 
 /**
@@ -91,12 +93,22 @@ final class JavaExampleCompiler {
 	private boolean parses(Source source) {
 		DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
 		try {
-			task(source, found).parse();
+			CompilationUnitTree unit = task(source, found).parse().iterator().next();
+			return found.getDiagnostics().isEmpty() && !isCompactSourceFile(unit, source);
 		}
 		catch (IOException ex) {
 			throw new IllegalStateException(ex);
 		}
-		return found.getDiagnostics().isEmpty();
+	}
+
+	/**
+	 * The parser accepts members outside a class, and puts them into a class with the
+	 * file's name. Such an example needs the class with its given members instead.
+	 */
+	private static boolean isCompactSourceFile(CompilationUnitTree unit, Source source) {
+		return !source.text.contains("class Example {") && unit.getTypeDecls()
+			.stream()
+			.anyMatch((type) -> type instanceof ClassTree named && named.getSimpleName().contentEquals("Example"));
 	}
 
 	private List<String> compile(Source source) {
