@@ -44,7 +44,7 @@ class PublishedDependenciesTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("librariesWithGradleMetadata")
+	@MethodSource("libraries")
 	void gradleMetadataListsTheRequiredDependenciesOfThePom(String module) throws Exception {
 		assertThat(read(module + "/pom.xml")).contains("<!-- do_not_remove: published-with-gradle-metadata -->");
 		assertThat(gradleDependencies(module))
@@ -55,14 +55,14 @@ class PublishedDependenciesTests {
 	}
 
 	@ParameterizedTest
-	@MethodSource("librariesWithGradleMetadata")
+	@MethodSource("libraries")
 	void gradleMetadataRequiresTheJavaVersionOfTheBuild(String module) {
 		assertThat(gradleLibrary(module).at("/attributes/org.gradle.jvm.version").asString())
 			.isEqualTo(PomChecker.root().getProperties().getProperty("maven.compiler.release"));
 	}
 
 	@ParameterizedTest
-	@MethodSource("librariesWithGradleMetadata")
+	@MethodSource("libraries")
 	void gradleMetadataOnlyPrefersVersionsOfSpring(String module) {
 		assertThat(gradleDependencies(module))
 			.filteredOn((dependency) -> dependency.get("group").asString().startsWith("org.springframework"))
@@ -75,15 +75,6 @@ class PublishedDependenciesTests {
 			.stream()
 			.filter((module) -> module.startsWith("membership-") && !module.equals("membership-bom"))
 			.toList();
-	}
-
-	/**
-	 * Returns the modules that need Gradle metadata. {@code membership-test} needs none:
-	 * the only library that it adds is the first stable JSpecify release, which cannot
-	 * upgrade anything.
-	 */
-	static List<String> librariesWithGradleMetadata() {
-		return libraries().stream().filter((module) -> !module.equals("membership-test")).toList();
 	}
 
 	private static List<Dependency> required(String module) throws Exception {
