@@ -123,8 +123,9 @@ class StompPrivacyTests {
 	}
 
 	@Test
-	void wildcardSubscriberSeesOnlyTheUserMessagesOfItsOwnInstance() {
-		String session = this.cluster.connect(this.cluster.b(), "alice", QUEUE).sessionId();
+	void wildcardSubscriberSeesNoMessagesOfOtherUsers() {
+		StompClient alice = this.cluster.connect(this.cluster.b(), "alice", QUEUE);
+		String session = alice.sessionId();
 		List<StompClient> allowed = this.cluster.connectToEach("root", "/queue/**");
 		StompClient denied = this.cluster.connect(this.cluster.b(), "guest");
 		denied.write(StompCommand.SUBSCRIBE, new byte[0], "id", "all", "destination", "/queue/**");
@@ -134,8 +135,8 @@ class StompPrivacyTests {
 		this.cluster.a().template().convertAndSendToUser("alice", "/queue/x", "by name");
 		sendToSession(session, session, "by session");
 		sendMarker(this.cluster.a());
-		assertThat(allowed).map(StompClient::textsBeforeMarker)
-			.containsExactly(List.of(), List.of("by name", "by session"), List.of());
+		assertThat(alice.textsBeforeMarker()).containsExactly("by name", "by session");
+		assertThat(allowed).map(StompClient::textsBeforeMarker).containsExactly(List.of(), List.of(), List.of());
 	}
 
 	@Test

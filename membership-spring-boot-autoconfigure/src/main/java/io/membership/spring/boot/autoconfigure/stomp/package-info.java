@@ -62,6 +62,9 @@
  * make a subscription match other users' messages. {@code StompBridge} installs
  * {@code UserSubscriptionGuard} on the inbound channel, which ignores such a
  * subscription.</li>
+ * <li>With Spring's own resolver, a subscription to a broker destination or a pattern
+ * receives no message that was resolved for another session. {@code UserMessageGuard}
+ * drops it on the outbound channel.</li>
  * </ol>
  */
 @NullMarked

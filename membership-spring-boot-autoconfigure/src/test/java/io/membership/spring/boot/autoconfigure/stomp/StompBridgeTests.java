@@ -4,6 +4,7 @@ import java.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 import io.membership.MemberUri;
 import io.membership.Messages;
@@ -86,6 +87,37 @@ class StompBridgeTests {
 		assertThat(this.receivingSessions).containsExactly("laptop");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "/queue/**", "/**", "/queue/{name}", "/queue/x-user*", "/queue/x-userphone" })
+	void subscriberOfABrokerDestinationReceivesNoMessageOfAnotherSession(String subscription) {
+		// The id is the end of the receiver's id, which a SockJS client can choose
+		this.remote.connect("bob", "one", subscription);
+		this.local.brokerChannel.send(frame(SimpMessageType.MESSAGE, "phone", TO_ALICE));
+		assertThat(this.receivingSessions).containsExactly("phone");
+	}
+
+	@Test
+	void sharedQueueWhoseNameResemblesAUserDestinationReachesItsSubscribers() {
+		this.remote.connect("bob", "desktop", "/queue/**");
+		this.local.brokerChannel.send(frame(SimpMessageType.MESSAGE, "laptop", "/queue/new-users"));
+		assertThat(this.receivingSessions).containsExactly("desktop");
+	}
+
+	@Test
+	void customResolverCanNameItsDestinationsDifferently() {
+		Instance custom = new Instance(this.receivingSessions, (users) -> new DefaultUserDestinationResolver(users) {
+
+			@Override
+			protected String getTargetDestination(String source, String actual, String session, @Nullable String user) {
+				return actual + "-user-" + session;
+			}
+
+		});
+		custom.connect("alice", "tablet", SUBSCRIPTION);
+		custom.brokerChannel.send(frame(SimpMessageType.MESSAGE, "tablet", TO_ALICE));
+		assertThat(this.receivingSessions).containsExactly("tablet");
+	}
+
 	private static Message<byte[]> frame(SimpMessageType type, String session, @Nullable String destination) {
 		SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create(type);
 		headers.setSessionId(session);
@@ -109,6 +141,11 @@ class StompBridgeTests {
 		private final StompBridge bridge;
 
 		Instance(List<String> receivingSessions) {
+			this(receivingSessions, DefaultUserDestinationResolver::new);
+		}
+
+		Instance(List<String> receivingSessions,
+				Function<DefaultSimpUserRegistry, DefaultUserDestinationResolver> resolver) {
 			ExecutorSubscribableChannel outbound = new ExecutorSubscribableChannel();
 			outbound.subscribe((message) -> {
 				if (SimpMessageHeaderAccessor.getMessageType(message.getHeaders()) == SimpMessageType.MESSAGE) {
@@ -118,7 +155,7 @@ class StompBridgeTests {
 			SimpleBrokerMessageHandler broker = new SimpleBrokerMessageHandler(this.inbound, outbound,
 					this.brokerChannel, List.of("/queue"));
 			UserDestinationMessageHandler userHandler = new UserDestinationMessageHandler(this.inbound,
-					this.brokerChannel, new DefaultUserDestinationResolver(this.users));
+					this.brokerChannel, resolver.apply(this.users));
 			this.bridge = new StompBridge(this.messages, TOPIC,
 					new LocalBroker(this.inbound, this.brokerChannel, broker, userHandler, "/user/", this.users),
 					this.sessions);

@@ -320,18 +320,22 @@ class StompRecipientTests {
 	// Patterns
 
 	@Test
-	void wildcardSubscriberSeesOnlyTheUserMessagesOfItsOwnInstance() {
-		String localSession = this.local.connect("carol").id();
-		String remoteSession = this.remote.connect("dave").id();
+	void wildcardSubscriberSeesNoMessagesOfOtherUsers() {
+		InMemoryClient carol = this.local.connect("carol", QUEUE);
+		InMemoryClient dave = this.remote.connect("dave", QUEUE);
+		String localSession = carol.id();
+		String remoteSession = dave.id();
 		List<InMemoryClient> wildcards = List.of(this.local.connect("root", "/queue/**"),
-				this.remote.connect("root", "/queue/**"));
+				this.remote.open("anonymous", null).subscribe("/queue/**"));
 		for (String user : List.of("carol", "dave")) {
 			this.local.template().convertAndSendToUser(user, "/queue/x", user);
 		}
 		sendToSession(localSession, localSession, "local session");
 		sendToSession(remoteSession, remoteSession, "remote session");
 		sendToSession("unknown", "unknown", "unknown session");
-		assertThat(wildcards).map(InMemoryClient::takeTexts)
+		this.local.template().convertAndSend("/queue/x", "shared");
+		assertThat(wildcards).map(InMemoryClient::takeTexts).containsExactly(List.of("shared"), List.of("shared"));
+		assertThat(List.of(carol, dave)).map(InMemoryClient::takeTexts)
 			.containsExactly(List.of("carol", "local session"), List.of("dave", "remote session"));
 	}
 
