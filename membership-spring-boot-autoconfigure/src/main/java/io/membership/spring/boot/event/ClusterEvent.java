@@ -33,12 +33,14 @@ import org.springframework.context.ApplicationEventPublisher;
  * none of them, for example because the class has no getters.
  * <p>
  * A receiving instance deserializes the event with Jackson. It needs a type with the same
- * {@linkplain #value() event name} in a package that Spring Boot scans; the class name
- * may differ. An invalid event name fails the startup.
+ * {@linkplain #value() event name}; the class name may differ. A listener must name that
+ * type or its sealed supertype, or the type must be in a package that Spring Boot scans.
+ * An invalid event name fails the startup.
  * <p>
- * By default, unknown properties are ignored and missing properties are {@code null}.
- * During a rolling upgrade, events from older instances lack any newly added property. A
- * new property must therefore have a nullable type, not a primitive type.
+ * By default, unknown properties are ignored, and missing properties are {@code null},
+ * {@code 0} or {@code false}, so a rolling deployment can add a property. An event that
+ * lacks a primitive of a record or constructor and also has an unknown property is
+ * rejected, because the primitive may have been renamed.
  * <p>
  * The type must be a record or a class with getters, and must not extend {@code
  * ApplicationEvent}. A receiver without a type for the event's name ignores the event. An

@@ -25,7 +25,8 @@ import org.springframework.util.ClassUtils;
 /**
  * Prepares the cluster event types for a native image. A native image cannot scan the
  * class path, so this processor writes the names of the types to a resource. The
- * processor also registers reflection hints for Jackson.
+ * processor also registers reflection hints for Jackson, for these types and for those
+ * that listeners name.
  */
 final class ClusterEventTypesAotProcessor implements BeanFactoryInitializationAotProcessor {
 
@@ -36,9 +37,12 @@ final class ClusterEventTypesAotProcessor implements BeanFactoryInitializationAo
 			return null;
 		}
 		List<String> types = ClusterEventTypeRegistry.scan(beanFactory, beanFactory.getBean(Environment.class), null);
+		Set<Class<?>> listenedTypes = ListenedEventTypes.ofDefinitions(beanFactory);
 		return (context, code) -> {
 			RuntimeHints hints = context.getRuntimeHints();
-			hints.reflection().registerMethod(ClusterEventListenerValidator.GET_TARGET_METHOD, ExecutableMode.INVOKE);
+			hints.reflection().registerMethod(ListenedEventTypes.GET_TARGET_METHOD, ExecutableMode.INVOKE);
+			listenedTypes.forEach(
+					(type) -> new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), type));
 			if (types.isEmpty()) {
 				return;
 			}

@@ -318,18 +318,14 @@ class MembershipClusterEventAutoConfigurationTests {
 		});
 	}
 
-	/**
-	 * An instance on an older application version omits a newly added event property. By
-	 * default, Jackson 3 accepts the missing property only if its type is not primitive.
-	 */
 	@Test
-	void propertiesThatOlderInstancesOmitMustBeNullable() {
+	void propertiesThatOlderInstancesOmitAreNullOrZero() {
 		Membership old = this.cluster.join();
 		this.contextRunner.run((context) -> {
 			old.publish("stock-counted", Map.of());
 			old.publish("prices-changed", Map.of("currency", "EUR"));
-			await().until(() -> !received(context).isEmpty());
-			assertThat(received(context)).containsExactly(new PricesChanged("EUR", null, null));
+			await().until(() -> received(context).size() == 2);
+			assertThat(received(context)).containsExactly(new StockCounted(0), new PricesChanged("EUR", null, null));
 		});
 	}
 
@@ -433,7 +429,7 @@ class MembershipClusterEventAutoConfigurationTests {
 	 * does not find them.
 	 */
 	@Test
-	void warnsOnceAboutATypeThatIsNotScanned(CapturedOutput output) {
+	void warnsOnceAboutATypeThatIsNeitherScannedNorNamedByAListener(CapturedOutput output) {
 		@Profile("never")
 		@ClusterEvent("awaited")
 		record Awaited() {
@@ -451,9 +447,10 @@ class MembershipClusterEventAutoConfigurationTests {
 
 		}
 		this.contextRunner.withBean(AwaitingListener.class).run((context) -> {
-			assertThat(output).contains(Awaited.class.getName(), "@AutoConfigurationPackage");
 			List.of(new Awaited(), new Published(), new Published()).forEach(context::publishEvent);
-			assertThat(output).containsOnlyOnce(Awaited.class.getName()).containsOnlyOnce(Published.class.getName());
+			assertThat(output).doesNotContain(Awaited.class.getName())
+				.containsOnlyOnce(Published.class.getName())
+				.contains("@AutoConfigurationPackage");
 		});
 	}
 

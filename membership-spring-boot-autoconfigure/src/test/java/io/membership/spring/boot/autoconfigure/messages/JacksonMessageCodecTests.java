@@ -1,0 +1,89 @@
+package io.membership.spring.boot.autoconfigure.messages;
+
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.PayloadMapper;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.Mockito.mock;
+
+/** Tests how a message is read that another version of its class has written. */
+class JacksonMessageCodecTests {
+
+	private final JsonMapper mapper = new JsonMapper();
+
+	private final MessageCodec codec = Objects
+		.requireNonNull(JacksonMessageCodec.create(new StaticListableBeanFactory(Map.of("mapper", this.mapper))));
+
+	@Test
+	void missingPrimitivesHaveTheirDefaultsAtAnyDepth() {
+		assertThat(read("{'items':[{'name':'tea'}]}", Order.class))
+			.isEqualTo(new Order(List.of(new Item("tea", 0)), false, 0, 0));
+	}
+
+	@Test
+	void unknownPropertyIsIgnored() {
+		assertThat(read("{'name':'tea','cents':420,'color':'green'}", Item.class)).isEqualTo(new Item("tea", 420));
+	}
+
+	@Test
+	void renamedPrimitiveIsRejected() {
+		assertRejected("{'name':'tea','price':420}", Item.class);
+	}
+
+	@Test
+	void nullIsNotReadAsAPrimitive() {
+		assertRejected("{'name':'tea','cents':null}", Item.class);
+		assertRejected("null", int.class);
+	}
+
+	@Test
+	void missingPrimitiveThatIsRequiredIsRejected() {
+		assertRejected("{}", Payment.class);
+	}
+
+	@Test
+	void dateKeepsItsOffset() {
+		OffsetDateTime time = OffsetDateTime.parse("2027-01-01T00:30+02:00");
+		byte[] envelope = Envelope.wrap("", this.codec.write(time, OffsetDateTime.class));
+		assertThat(this.codec.read(envelope, OffsetDateTime.class)).hasToString(time.toString());
+	}
+
+	@Test
+	void metadataStillRequiresItsPrimitives() {
+		PayloadMapper metadata = new PayloadMapper(mock(Membership.class), this.mapper);
+		assertThatExceptionOfType(MismatchedInputException.class)
+			.isThrownBy(() -> metadata.read(Map.of("name", "tea"), Item.class));
+	}
+
+	private void assertRejected(String json, Class<?> type) {
+		assertThatExceptionOfType(MismatchedInputException.class).isThrownBy(() -> read(json, type));
+	}
+
+	private @Nullable Object read(String json, Class<?> type) {
+		return this.codec.read(Envelope.wrap("", json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)), type);
+	}
+
+	record Item(String name, int cents) {
+	}
+
+	record Order(List<Item> items, boolean urgent, long number, double weight) {
+	}
+
+	record Payment(@JsonProperty(required = true) int cents) {
+	}
+
+}
