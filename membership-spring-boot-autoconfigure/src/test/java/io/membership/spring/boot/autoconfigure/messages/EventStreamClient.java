@@ -1,7 +1,9 @@
 package io.membership.spring.boot.autoconfigure.messages;
 
 import java.io.BufferedReader;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +35,15 @@ final class EventStreamClient implements AutoCloseable {
 	/** Connects, and waits for the comment that shows that the server has subscribed. */
 	EventStreamClient(ApplicationContext server, String path) throws IOException {
 		this.socket.setReceiveBufferSize(64 << 10);
-		this.socket.setSoTimeout((int) MessageApplications.TIMEOUT.toMillis());
+		this.socket.setSoTimeout(1000);
 		this.socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(),
 				server.getEnvironment().getRequiredProperty("local.server.port", Integer.class)));
 		// HTTP/1.0 avoids chunked encoding
 		this.socket.getOutputStream()
 			.write(("GET " + path + " HTTP/1.0\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n")
 				.getBytes(StandardCharsets.UTF_8));
-		this.reader = new BufferedReader(new InputStreamReader(this.socket.getInputStream(), StandardCharsets.UTF_8));
+		this.reader = new BufferedReader(
+				new InputStreamReader(new Input(this.socket.getInputStream()), StandardCharsets.UTF_8));
 		assertThat(this.reader.readLine()).contains(" 200");
 		this.headers = this.reader.lines().takeWhile((line) -> !line.startsWith(":")).toList();
 		assertThat(this.headers).anyMatch((header) -> header.contains("text/event-stream"));
@@ -54,7 +59,7 @@ final class EventStreamClient implements AutoCloseable {
 	@Nullable String next() throws IOException {
 		String name = "";
 		List<String> data = new ArrayList<>();
-		for (String line = readLine(); line != null; line = readLine()) {
+		for (String line = this.reader.readLine(); line != null; line = this.reader.readLine()) {
 			if (line.isEmpty() && !data.isEmpty()) {
 				return name + String.join("\n", data);
 			}
@@ -66,16 +71,6 @@ final class EventStreamClient implements AutoCloseable {
 			}
 		}
 		return null;
-	}
-
-	private @Nullable String readLine() throws IOException {
-		try {
-			return this.reader.readLine();
-		}
-		catch (SocketTimeoutException ex) {
-			throw new IOException("The stream has stalled. The kernel's state of its sockets is:\n" + socketStates(),
-					ex);
-		}
 	}
 
 	/**
@@ -98,6 +93,42 @@ final class EventStreamClient implements AutoCloseable {
 	@Override
 	public void close() throws IOException {
 		this.socket.close();
+	}
+
+	private static String threads() {
+		return Thread.getAllStackTraces()
+			.entrySet()
+			.stream()
+			.filter((thread) -> thread.getKey().getName().matches("membership-.*(streams|handler).*|(reactor|http)-.*"))
+			.map((thread) -> thread.getKey().getName() + " " + Stream.of(thread.getValue()).limit(12).toList())
+			.collect(Collectors.joining("\n"));
+	}
+
+	/**
+	 * Waits for data in steps of a second. A pause of this process also stops the server,
+	 * and must use up only one step.
+	 */
+	private final class Input extends FilterInputStream {
+
+		Input(InputStream socket) {
+			super(socket);
+		}
+
+		@Override
+		public int read(byte[] bytes, int offset, int length) throws IOException {
+			for (long left = MessageApplications.TIMEOUT.toSeconds();; left--) {
+				try {
+					return super.read(bytes, offset, length);
+				}
+				catch (SocketTimeoutException ex) {
+					if (left == 1) {
+						throw new IOException("The stream has stalled. The kernel's state of its sockets is:\n"
+								+ socketStates() + "\nThe server's threads are:\n" + threads(), ex);
+					}
+				}
+			}
+		}
+
 	}
 
 }
