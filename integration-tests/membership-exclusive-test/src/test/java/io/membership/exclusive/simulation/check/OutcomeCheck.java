@@ -141,12 +141,21 @@ record OutcomeCheck(Journal journal, Verdict verdict, JobKind job) {
 				&& this.journal.incidents.any(run.begin, run.end, FaultKind.READ_ONLY);
 	}
 
-	/** A clock that is set back before a reconnection looks like a lost renewal. */
+	/** Two changes of the clock before a reconnection can look like a lost renewal. */
 	private boolean isTakenForLost(Run run) {
 		return this.journal.incidents.any(run.begin - Journal.LEASE_MILLIS, run.until(), FaultKind.DATABASE_CLOCK)
 				&& this.journal.logOf(run.lock, Level.WARN)
 					.anyMatch((line) -> line.instance() == run.instance && line.time() >= run.until()
-							&& line.text().contains("has lost a run"));
+							&& line.text().contains("has lost a run")
+							&& countClockChanges(run.begin - Journal.LEASE_MILLIS, line.time()) >= 2);
+	}
+
+	private long countClockChanges(long from, long until) {
+		return this.journal.incidents.stream()
+			.filter((incident) -> incident.kind == FaultKind.DATABASE_CLOCK)
+			.flatMap((incident) -> Stream.of(incident.from, incident.until))
+			.filter((time) -> time >= from && time <= until)
+			.count();
 	}
 
 	/** The others know only from a session's last renewal whether its loop had ended. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
@@ -197,6 +198,26 @@ class LeaseExpiryTests {
 		assertThat(this.session.onHeartbeatFailed(new SQLException("refused"))).isFalse();
 		renew();
 		assertThat(survivingRenewals).containsExactly(isLost ? 5 : Long.MAX_VALUE, Long.MAX_VALUE);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "0, 0, false", "60, 60, false", "60, 0, true", "0, 60, true" })
+	void earlierTimestampIsNotALossIfItsAgeFitsAnUnreadRenewal(long storedMinutes, long outageMinutes, boolean isLost)
+			throws SQLException {
+		// The database's clock is a day ahead until the next renewal
+		this.storage.update("UPDATE {SESSION} SET RENEWED = RENEWED + ?", Duration.ofDays(1).toMillis());
+		this.session.read();
+		this.millis += Duration.ofMinutes(30).toMillis();
+		assertThat(this.session.renewIfDue(this.hints.profile(Set.of(this.lock.name()), Set.of(), null))).isTrue();
+		this.storage.update("UPDATE {SESSION} SET RENEWED = RENEWED - ?", Duration.ofMinutes(storedMinutes).toMillis());
+		this.session.onHeartbeatFailed(new SQLException("closed"));
+		this.millis += Duration.ofMinutes(outageMinutes).toMillis();
+		List<Long> survivingRenewals = new ArrayList<>();
+		this.session.onRead((read) -> survivingRenewals.add(read.lastSurvivingRenewal()));
+
+		renew();
+
+		assertThat(survivingRenewals.getFirst() != Long.MAX_VALUE).isEqualTo(isLost);
 	}
 
 	@Test
