@@ -14,7 +14,8 @@ module io.membership.core {
 	exports io.membership.concurrent to io.membership.test, io.membership.spring.boot.autoconfigure;
 	exports io.membership.support to io.membership.test, io.membership.spring.boot.autoconfigure;
 	exports io.membership.support.manual to io.membership.spring.boot.autoconfigure;
-	exports io.membership.events to io.membership.test;
+	exports io.membership.delivery to io.membership.test, io.membership.spring.boot.autoconfigure;
+	exports io.membership.events to io.membership.test, io.membership.spring.boot.autoconfigure;
 	exports io.membership.node to io.membership.test, io.membership.spring.boot.autoconfigure;
 	exports io.membership.messaging to io.membership.spring.boot.autoconfigure;
 	exports io.membership.ownership to io.membership.spring.boot.autoconfigure;

@@ -2,8 +2,7 @@ package io.membership;
 
 /**
  * Thrown by {@link Membership#publish} if the node cannot publish an event, for example
- * because it is not running or the cluster's rate limit is exceeded. No member receives
- * the event.
+ * because it is not running or too many events are waiting. No member receives the event.
  */
 public final class EventRejectedException extends MembershipException {
 

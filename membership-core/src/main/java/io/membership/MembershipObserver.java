@@ -138,11 +138,19 @@ public interface MembershipObserver {
 	 * <li>{@link Membership#publish} rejected the event.</li>
 	 * <li>The event could no longer be sent, because it was too old or no longer fit in a
 	 * packet.</li>
-	 * <li>The event's publisher exceeded the rate limit.</li>
+	 * <li>The event's publisher exceeded the rate limit of gossip.</li>
 	 * <li>The listeners' queue was full.</li>
 	 * </ul>
 	 */
 	default void eventRefused() {
+	}
+
+	/**
+	 * Called when this node learns that it will never receive some events of another
+	 * member, for example after it was cut off for long.
+	 * @param count the number of events
+	 */
+	default void eventsMissed(long count) {
 	}
 
 	/** The message types that metrics distinguish. */

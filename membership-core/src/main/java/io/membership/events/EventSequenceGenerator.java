@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * duplicate if they have seen both numbers before. This class therefore starts a new
  * series whenever the next sequence number may already have been used.
  */
-final class EventSequenceGenerator {
+public final class EventSequenceGenerator {
 
 	private final ProtocolEnvironment environment;
 
@@ -34,13 +34,18 @@ final class EventSequenceGenerator {
 	 */
 	private long clockOffsetMicros;
 
-	EventSequenceGenerator(ProtocolEnvironment environment, long bootId) {
+	public EventSequenceGenerator(ProtocolEnvironment environment, long bootId) {
 		this.environment = environment;
 		this.seriesId = bootId;
 	}
 
+	/** Creates the next event. */
+	Publication next(Rumor self, Payload content) {
+		return new Publication(self.uri(), seriesFor(self), ++this.number, 0, content);
+	}
+
 	/**
-	 * Creates the next event.
+	 * Returns the series of the next event.
 	 * <p>
 	 * If this process is restored from a virtual machine snapshot, the event counter goes
 	 * back and would repeat sequence numbers. This method therefore starts a new series
@@ -48,7 +53,7 @@ final class EventSequenceGenerator {
 	 * wall clock. The other sign is that this node has refuted a rumor about itself,
 	 * which a restored process does when it finds that its peers have declared it dead.
 	 */
-	Publication next(Rumor self, Payload content) {
+	public long seriesFor(Rumor self) {
 		long offset = this.environment.nowMicros() - TimeUnit.NANOSECONDS.toMicros(this.environment.nanoTime());
 		if (this.lastSelf != null) {
 			boolean clockJumped = Math.abs(offset - this.clockOffsetMicros) > TimeUnit.SECONDS.toMicros(1);
@@ -60,7 +65,7 @@ final class EventSequenceGenerator {
 		}
 		this.lastSelf = self;
 		this.clockOffsetMicros = offset;
-		return new Publication(self.uri(), this.seriesId, ++this.number, 0, content);
+		return this.seriesId;
 	}
 
 	/**
@@ -79,7 +84,7 @@ final class EventSequenceGenerator {
 	 * could repeat, because restoring a virtual machine snapshot also restores the random
 	 * number generator.
 	 */
-	private void startNewSeries() {
+	public void startNewSeries() {
 		this.seriesId = 1 + Math.floorMod(Hash64.fold(this.seriesId, this.environment.nowMicros()),
 				RumorExtensionFields.MAX_BOOT_ID);
 		this.number = 0;

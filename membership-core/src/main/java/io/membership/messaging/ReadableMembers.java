@@ -5,6 +5,7 @@ import java.util.Map;
 
 import io.membership.Member;
 import io.membership.MemberUri;
+import io.membership.packet.Message.Capability;
 import org.jspecify.annotations.Nullable;
 
 /** The member list, as the message layer reads it. Thread-safe. */
@@ -25,8 +26,8 @@ public interface ReadableMembers {
 	 */
 	@Nullable Duration timeSinceDeath(MemberUri member);
 
-	/** Returns whether a member has announced that it needs no cache evictions. */
-	boolean hasNoCaches(MemberUri member);
+	/** Returns whether a member has announced a capability by gossip. */
+	boolean announces(MemberUri member, Capability capability);
 
 	/** Returns a number that changes after each change of a member's gossiped state. */
 	long version();

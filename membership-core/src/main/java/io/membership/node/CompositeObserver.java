@@ -112,6 +112,11 @@ final class CompositeObserver implements MembershipObserver {
 		forEach(MembershipObserver::eventRefused);
 	}
 
+	@Override
+	public void eventsMissed(long count) {
+		forEach((observer) -> observer.eventsMissed(count));
+	}
+
 	private void forEach(Consumer<MembershipObserver> call) {
 		forEach((observer, argument, _) -> argument.accept(observer), call, 0);
 	}

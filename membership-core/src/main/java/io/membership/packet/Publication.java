@@ -11,7 +11,8 @@ import io.membership.MemberUri;
  * @param origin the member that published the event
  * @param bootId the id of the series, 1 to 2<sup>32</sup>−1. A process chooses a random
  * boot id at startup, and uses it as the id of its first series.
- * @param number the sequence number within the series, starting at 1
+ * @param number the sequence number within the series, starting at 1. An ordered event
+ * has it in the upper bits.
  * @param ageMillis the time from publication until this message was sent, rounded up
  * @param content a single entry that maps the event's name to its value
  */
@@ -31,7 +32,15 @@ public record Publication(MemberUri origin, long bootId, long number, long ageMi
 	 * @return a hash of the origin and its series id
 	 */
 	public long series() {
-		return Hash64.fold(Hash64.of(this.origin.toString()), this.bootId);
+		return series(this.origin, this.bootId);
+	}
+
+	/**
+	 * Returns the cluster-wide id of a series.
+	 * @return a hash of the origin and its series id
+	 */
+	public static long series(MemberUri origin, long bootId) {
+		return Hash64.fold(Hash64.of(origin.toString()), bootId);
 	}
 
 	/**

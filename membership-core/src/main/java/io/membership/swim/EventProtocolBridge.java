@@ -125,6 +125,14 @@ public final class EventProtocolBridge {
 	}
 
 	/**
+	 * Returns whether this node can receive events over TCP, and the member can send
+	 * them.
+	 */
+	public boolean supportsEventConnections(MemberUri member) {
+		return this.capabilities.has(Capability.EVENT_CONNECTIONS) && supportsEvents(member);
+	}
+
+	/**
 	 * Selects random members to send events to. A selected member is alive, suspect or
 	 * finishing, and supports published events. This node is never selected.
 	 * @param unknown an output parameter. If this node does not know yet whether an alive

@@ -25,6 +25,7 @@ import io.membership.messaging.ByteBudget.SharedContent;
 import io.membership.net.DatagramPort;
 import io.membership.net.ProtocolThread;
 import io.membership.net.RefusalDetector;
+import io.membership.packet.Message.Capability;
 import io.membership.swim.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -237,7 +238,7 @@ class MessageTransportTests {
 		}
 
 		@Override
-		public boolean hasNoCaches(MemberUri member) {
+		public boolean announces(MemberUri member, Capability capability) {
 			return false;
 		}
 

@@ -15,6 +15,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.net.OfflinePlatform;
+import io.membership.packet.Message.Capability;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a {@link MessageService} what it needs from a node, without the protocol. */
@@ -101,7 +102,7 @@ final class OfflineMessageNode implements MessageService.Node, ReadableMembers, 
 	}
 
 	@Override
-	public boolean hasNoCaches(MemberUri member) {
+	public boolean announces(MemberUri member, Capability capability) {
 		return true;
 	}
 

@@ -95,7 +95,7 @@ class ReplyQueueTests {
 
 	@Test
 	void lostReplyToEvictionsIsNotCounted() {
-		add(this.queue, EvictionTopic.NAME, new byte[1]);
+		add(this.queue, LogTopic.EVICTIONS, new byte[1]);
 		this.queue.close(MessageFailure.UNREACHABLE);
 		assertThat(this.counters.snapshot(0, 0).failures()).isEmpty();
 	}

@@ -1,5 +1,6 @@
 package io.membership.node;
 
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -52,10 +53,10 @@ class CompositeObserverTests {
 	}
 
 	private static Object argument(Class<?> type) {
-		List<Object> samples = List.of(42, MessageType.PING, DropReason.LOOP, ProbeOutcome.DIRECT, MemberStatus.DEAD,
-				Duration.ofMillis(1));
+		List<Object> samples = List.of(42, 43L, MessageType.PING, DropReason.LOOP, ProbeOutcome.DIRECT,
+				MemberStatus.DEAD, Duration.ofMillis(1));
 		return samples.stream()
-			.filter((sample) -> type.isInstance(sample) || (type == int.class && sample instanceof Integer))
+			.filter((sample) -> MethodType.methodType(type).wrap().returnType().isInstance(sample))
 			.findFirst()
 			.orElseThrow(() -> new IllegalStateException("No sample of " + type));
 	}

@@ -17,7 +17,7 @@ import io.membership.MessageFailure;
 import io.membership.PublishedEvent;
 import io.membership.PublishedEventListener;
 import io.membership.TopicRegistration;
-import io.membership.messaging.EvictionTopic;
+import io.membership.messaging.LogTopic;
 import io.membership.node.MembershipFacade;
 import io.membership.node.listeners.InternalListener;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +33,7 @@ import static io.membership.test.MessageCluster.uri;
 import static io.membership.test.MessageDeliveryTests.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests the requests of {@link EvictionTopic} between complete nodes. */
+/** Tests the requests of {@link LogTopic} between complete nodes. */
 class EvictionRequestTests {
 
 	private static final String FAILED = "failed";
@@ -254,7 +254,7 @@ class EvictionRequestTests {
 		return this.replies;
 	}
 
-	private static EvictionTopic topic(Membership node) {
+	private static LogTopic topic(Membership node) {
 		return ((MembershipFacade) node).evictionTopic();
 	}
 

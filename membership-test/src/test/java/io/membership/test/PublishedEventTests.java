@@ -140,22 +140,21 @@ class PublishedEventTests {
 
 	@Test
 	void oversizedEventIsRejectedWithItsSizeAndTheLimit() {
-		assertRejected(() -> this.a.publish("prices", "x".repeat(2000)));
+		assertRejected(() -> this.a.publish("prices", "x".repeat(65_000)));
 	}
 
 	/** The check also works while the node is stopped. */
 	@Test
 	void eventSizeCanBeCheckedInAdvance() {
-		assertRejected(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
-		this.a.checkPublishable("prices", "x".repeat(1300));
+		assertRejected(() -> this.a.checkPublishable("prices", "x".repeat(65_000)));
+		this.a.checkPublishable("prices", "x".repeat(64_000));
 		this.a.leave();
-		assertRejected(() -> this.a.checkPublishable("prices", "x".repeat(2000)));
+		assertRejected(() -> this.a.checkPublishable("prices", "x".repeat(65_000)));
 	}
 
 	private static void assertRejected(ThrowingCallable call) {
 		assertThatExceptionOfType(InvalidPayloadException.class).isThrownBy(call)
-			.withMessageMatching("The event \\[prices] is \\d+ bytes too large: its packet needs \\d+ bytes, but only"
-					+ " 1472 bytes are available with a maximum packet size of 1472 bytes");
+			.withMessage("The event [prices] is too large: it has 65011 bytes, but at most 65000 are allowed");
 	}
 
 	private Membership start(String host) {

@@ -212,9 +212,9 @@ public final class ReadableMemberList implements ReadableMembers {
 	}
 
 	@Override
-	public boolean hasNoCaches(MemberUri member) {
+	public boolean announces(MemberUri member, Message.Capability capability) {
 		MemberSnapshot other = this.members.get(member);
-		return other != null && Message.Capability.NO_CACHES.isIn(other.state().extensionFields().capabilities());
+		return other != null && capability.isIn(other.state().extensionFields().capabilities());
 	}
 
 	private Member toMember(MemberSnapshot snapshot) {

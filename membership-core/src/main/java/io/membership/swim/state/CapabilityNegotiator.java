@@ -36,6 +36,8 @@ public final class CapabilityNegotiator {
 
 	private boolean hasNoCaches;
 
+	private boolean acceptsEventConnections;
+
 	private boolean rejectsLiveMembers;
 
 	public CapabilityNegotiator(ProtocolEnvironment environment, Supplier<MembershipOptions> options,
@@ -79,6 +81,7 @@ public final class CapabilityNegotiator {
 			case VIEW_DIGEST -> !this.table.hasAllowList() && !this.rejectsLiveMembers;
 			case LIFELINES -> this.acceptsLifelines;
 			case NO_CACHES -> this.hasNoCaches;
+			case EVENT_CONNECTIONS -> this.acceptsEventConnections;
 			default -> true;
 		};
 	}
@@ -88,6 +91,13 @@ public final class CapabilityNegotiator {
 	 */
 	public void acceptsLifelines(boolean accepts) {
 		this.acceptsLifelines = accepts;
+	}
+
+	/** Returns whether the value has changed. */
+	public boolean setAcceptsEventConnections(boolean accepts) {
+		boolean hasChanged = accepts != this.acceptsEventConnections;
+		this.acceptsEventConnections = accepts;
+		return hasChanged;
 	}
 
 	public void setHasNoCaches(boolean hasNoCaches) {

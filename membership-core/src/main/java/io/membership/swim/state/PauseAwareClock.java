@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import io.membership.MembershipExtension;
@@ -84,7 +85,7 @@ public final class PauseAwareClock {
 	 * The total time for which the machine was suspended. It is measured as the time by
 	 * which the wall clock has advanced beyond the monotonic clock.
 	 */
-	private long suspendedNanos;
+	private final AtomicLong suspendedNanos = new AtomicLong();
 
 	/** The longest time that a packet may have been queued during the last pause. */
 	private long queueDelayNanos;
@@ -157,7 +158,7 @@ public final class PauseAwareClock {
 
 	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
 	public long nanoTime() {
-		return this.environment.nanoTime() + this.suspendedNanos;
+		return this.environment.nanoTime() + this.suspendedNanos.get();
 	}
 
 	/**
@@ -209,7 +210,7 @@ public final class PauseAwareClock {
 	}
 
 	private void recordElapsed(long idle, long suspended) {
-		this.suspendedNanos += suspended;
+		this.suspendedNanos.addAndGet(suspended);
 		if (idle + suspended > maxUndetectedPauseNanos()) {
 			this.queueDelayNanos = idle + suspended;
 			this.drainedAtNanos = this.tickNanos + DRAIN_TIME_NANOS;

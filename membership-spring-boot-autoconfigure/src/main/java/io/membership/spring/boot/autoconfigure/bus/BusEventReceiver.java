@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.bus;
 import java.util.function.Supplier;
 
 import io.membership.PublishedEvent;
+import io.membership.node.listeners.LibraryEventListener;
 import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyEventPublisher;
 import io.membership.spring.boot.autoconfigure.internal.MemoizingSupplier;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
@@ -26,7 +27,7 @@ import org.springframework.messaging.support.GenericMessage;
 /**
  * Receives bus events from other members and passes them to Spring Cloud Bus.
  */
-final class BusEventReceiver extends PublishedEventReceiver {
+final class BusEventReceiver extends PublishedEventReceiver implements LibraryEventListener {
 
 	private static final Logger logger = LoggerFactory.getLogger(BusEventReceiver.class);
 

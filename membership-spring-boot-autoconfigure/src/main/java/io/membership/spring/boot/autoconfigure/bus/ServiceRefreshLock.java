@@ -16,6 +16,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.PublishedEvent;
+import io.membership.node.listeners.LibraryEventListener;
 import io.membership.spring.boot.autoconfigure.internal.PublishedEventReceiver;
 
 import org.springframework.context.ApplicationContext;
@@ -33,7 +34,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * repeated, and the lease expires after a lost release or a crash. Each side of a network
  * partition has its own arbiter. Thread-safe.
  */
-final class ServiceRefreshLock extends PublishedEventReceiver implements ApplicationListener<ContextRefreshedEvent> {
+final class ServiceRefreshLock extends PublishedEventReceiver
+		implements LibraryEventListener, ApplicationListener<ContextRefreshedEvent> {
 
 	/**
 	 * The name of the event, which lists the format version, the action, the bus and

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -40,11 +41,19 @@ public final class CurrentTransaction {
 	 */
 	public static void afterCommit(Object source, Runnable task) {
 		if (existsFor(source)) {
-			SpringTxDelegate.runAfterCommit(source, task);
+			SpringTxDelegate.run(false, source, task);
 		}
 		else {
 			task.run();
 		}
+	}
+
+	/**
+	 * Runs a task after the commit or the rollback of the transaction that
+	 * {@link #existsFor} has found.
+	 */
+	public static void afterCompletion(Object source, Runnable task) {
+		SpringTxDelegate.run(true, source, task);
 	}
 
 	/** Spring also runs callbacks for a scope without a transaction, as with SUPPORTS. */
@@ -134,8 +143,10 @@ public final class CurrentTransaction {
 					&& TransactionSynchronizationManager.isActualTransactionActive());
 		}
 
-		static void runAfterCommit(Object source, Runnable task) {
-			TransactionalApplicationListener.<Runnable>forPayload(Runnable::run)
+		static void run(boolean evenAfterRollback, Object source, Runnable task) {
+			TransactionPhase phase = evenAfterRollback ? TransactionPhase.AFTER_COMPLETION
+					: TransactionPhase.AFTER_COMMIT;
+			TransactionalApplicationListener.<Runnable>forPayload(phase, Runnable::run)
 				.onApplicationEvent(new PayloadApplicationEvent<>(source, task));
 		}
 

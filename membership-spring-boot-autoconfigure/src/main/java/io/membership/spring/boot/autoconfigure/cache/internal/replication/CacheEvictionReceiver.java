@@ -4,11 +4,11 @@ import java.util.Map;
 
 import io.membership.Membership;
 import io.membership.PublishedEvent;
-import io.membership.PublishedEventListener;
 import io.membership.ReceivedMessage;
 import io.membership.TopicRegistration;
 import io.membership.node.MembershipFacade;
 import io.membership.node.listeners.InternalListener;
+import io.membership.node.listeners.LibraryEventListener;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.support.LogThrottle;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.springframework.util.ClassUtils;
  * keeps receiving while beans are destroyed, because tasks may still read the caches.
  */
 public final class CacheEvictionReceiver
-		implements PublishedEventListener, InternalListener, BeanClassLoaderAware, InitializingBean {
+		implements LibraryEventListener, InternalListener, BeanClassLoaderAware, InitializingBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(CacheEvictionReceiver.class);
 

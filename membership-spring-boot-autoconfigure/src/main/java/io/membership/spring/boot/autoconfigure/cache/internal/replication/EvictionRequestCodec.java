@@ -158,32 +158,4 @@ public final class EvictionRequestCodec {
 		return number;
 	}
 
-	/**
-	 * What a receiver answers to each batch.
-	 *
-	 * @param position the sequence up to which it has all evictions of the source
-	 * @param memberMillis for how long it has been a member
-	 */
-	public record Reply(long position, long memberMillis) {
-
-		/**
-		 * The position comes first, so that the lowest of several replies has the lowest
-		 * one.
-		 */
-		byte[] encode() {
-			return ByteBuffer.allocate(16).putLong(this.position).putLong(this.memberMillis).array();
-		}
-
-		static @Nullable Reply decode(byte[] reply) {
-			if (reply.length < 16) {
-				return null;
-			}
-			ByteBuffer in = ByteBuffer.wrap(reply);
-			Reply decoded = new Reply(in.getLong(), in.getLong());
-			return (EvictionReport.isInRange(decoded.position) && EvictionReport.isInRange(decoded.memberMillis))
-					? decoded : null;
-		}
-
-	}
-
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 import io.membership.PublishedEvent;
 import io.membership.ReceivedMessage;
-import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
+import io.membership.messaging.LogReply;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,8 +50,8 @@ class CacheEvictionReceiverTests {
 	@Test
 	void requestIsAppliedAndAnswered() {
 		this.source.evict("prices", 1);
-		assertThat(Reply.decode(respond(EvictionRequestCodec.encode(this.source.request(1, 1)))))
-			.isEqualTo(new Reply(1, 0));
+		assertThat(LogReply.decode(respond(EvictionRequestCodec.encode(this.source.request(1, 1)))))
+			.isEqualTo(new LogReply(1, 0));
 		assertThat(this.instance.removals).containsExactly("prices/1");
 	}
 

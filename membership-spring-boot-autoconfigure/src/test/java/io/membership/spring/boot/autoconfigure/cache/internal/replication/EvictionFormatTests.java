@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
+import io.membership.messaging.LogReply;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,7 @@ class EvictionFormatTests {
 					+ "0000000161" + "0000000000000001" + "00000000000000ff" + "00000002" + "0000000161"
 					+ "0000000000000002" + "0200000001" + "01000000026932" + "0000000162" + "0000000000000001" + "00");
 		assertThat(EvictionRequestCodec.decode(request)).isEqualTo(batch);
-		assertThat(HexFormat.of().formatHex(new EvictionRequestCodec.Reply(3, 255).encode()))
+		assertThat(HexFormat.of().formatHex(new LogReply(3, 255).encode()))
 			.isEqualTo("0000000000000003" + "00000000000000ff");
 	}
 

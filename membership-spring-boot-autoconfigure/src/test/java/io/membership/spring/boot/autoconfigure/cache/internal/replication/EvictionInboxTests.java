@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
+import io.membership.messaging.LogReply;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +42,7 @@ class EvictionInboxTests {
 		this.instance.receive(this.source.request(1, 2));
 		this.instance.time.pass(700);
 		assertThat(this.instance.inbox.onRequest(ReceivingInstance.SENDER, EvictionBatch.empty(7)))
-			.isEqualTo(new Reply(2, 700));
+			.isEqualTo(new LogReply(2, 700));
 		assertThat(this.instance.receive(EvictionBatch.empty(8))).isZero();
 	}
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
+import io.membership.messaging.LogReply;
 import io.membership.spring.boot.autoconfigure.cache.internal.key.CacheKeyCodec;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -117,15 +117,15 @@ class EvictionRequestCodecTests {
 	@ValueSource(longs = { -1, TOO_LARGE })
 	void numberOutOfRangeIsRefused(long number) {
 		assertThat(roundTrip(new EvictionBatch(7, number, number, List.of(), List.of(), ""))).isNull();
-		assertThat(Reply.decode(new Reply(number, 0).encode())).isNull();
-		assertThat(Reply.decode(new Reply(0, number).encode())).isNull();
+		assertThat(LogReply.decode(new LogReply(number, 0).encode())).isNull();
+		assertThat(LogReply.decode(new LogReply(0, number).encode())).isNull();
 	}
 
 	@Test
 	void replyMayBeLongerButNotShorter() {
-		byte[] reply = new Reply(3, 255).encode();
-		assertThat(IntStream.of(15, 16, 17).mapToObj((length) -> Reply.decode(Arrays.copyOf(reply, length))))
-			.containsExactly(null, new Reply(3, 255), new Reply(3, 255));
+		byte[] reply = new LogReply(3, 255).encode();
+		assertThat(IntStream.of(15, 16, 17).mapToObj((length) -> LogReply.decode(Arrays.copyOf(reply, length))))
+			.containsExactly(null, new LogReply(3, 255), new LogReply(3, 255));
 	}
 
 	private static Object nested(int lists) {

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.membership.ProbeResult;
-import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
+import io.membership.messaging.LogReply;
+import io.membership.messaging.LogSender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link EvictionSender}. */
+/** Tests how a {@link LogSender} sends evictions. */
 @ExtendWith(OutputCaptureExtension.class)
 class EvictionSenderTests {
 
@@ -29,7 +30,7 @@ class EvictionSenderTests {
 
 	private ProbeResult pingResult = new ProbeResult.Alive(Duration.ZERO);
 
-	private final EvictionSender sender = new EvictionSender(this.log, this.members.topic, () -> this.now,
+	private final LogSender sender = new LogSender(new EvictionSource(this.log), this.members.topic, () -> this.now,
 			(member) -> CompletableFuture.completedFuture(this.pingResult));
 
 	@Test
@@ -55,7 +56,7 @@ class EvictionSenderTests {
 		connect("a");
 		evict(1);
 		RecordingTopic.Request lost = this.members.take("a");
-		pass(EvictionSender.LOST_REQUEST_MILLIS);
+		pass(LogSender.LOST_REQUEST_MILLIS);
 		pass(500);
 		lost.reply(1);
 		assertThat(this.members.requests).map(RecordingTopic.Request::batch).containsExactly(EvictionBatch.empty(7));
@@ -227,7 +228,7 @@ class EvictionSenderTests {
 		pass(399);
 		assertThat(needsEvents()).isFalse();
 		pass(1);
-		assertThat(this.sender.eventsNeededAfter()).isOne();
+		assertThat(this.sender.gossipNeededAfter()).isOne();
 	}
 
 	@Test
@@ -256,7 +257,7 @@ class EvictionSenderTests {
 		this.members.set("a", 1, true, !canSend);
 		evict(1);
 		assertThat(this.members.requests).isEmpty();
-		assertThat(this.sender.eventsNeededAfter()).isZero();
+		assertThat(this.sender.gossipNeededAfter()).isZero();
 	}
 
 	@Test
@@ -277,7 +278,7 @@ class EvictionSenderTests {
 		pass(1000);
 		this.members.set("b", 1, false, false);
 		pass(19_999);
-		assertThat(this.sender.eventsNeededAfter()).isZero();
+		assertThat(this.sender.gossipNeededAfter()).isZero();
 		pass(1);
 		assertThat(needsEvents()).isFalse();
 	}
@@ -289,7 +290,7 @@ class EvictionSenderTests {
 		evict(1);
 		this.members.set("a", 1, true, false);
 		pass(2000);
-		assertThat(this.sender.eventsNeededAfter()).isOne();
+		assertThat(this.sender.gossipNeededAfter()).isOne();
 	}
 
 	@Test
@@ -302,7 +303,7 @@ class EvictionSenderTests {
 		pass(0);
 		assertThat(needsEvents()).as("no member needs the earlier evictions as events").isFalse();
 		evict(1);
-		assertThat(this.sender.eventsNeededAfter()).isOne();
+		assertThat(this.sender.gossipNeededAfter()).isOne();
 	}
 
 	@Test
@@ -313,7 +314,7 @@ class EvictionSenderTests {
 		this.members.set("b", 1, true, false);
 		pass(5000);
 		evict(1);
-		assertThat(this.sender.eventsNeededAfter()).isEqualTo(3);
+		assertThat(this.sender.gossipNeededAfter()).isEqualTo(3);
 	}
 
 	@ParameterizedTest
@@ -323,7 +324,7 @@ class EvictionSenderTests {
 		this.members.set("a", 1, isRunning, true);
 		evict(1);
 		this.sender.stopWaiting();
-		assertThat(this.sender.eventsNeededAfter()).isOne();
+		assertThat(this.sender.gossipNeededAfter()).isOne();
 	}
 
 	@Test
@@ -363,7 +364,7 @@ class EvictionSenderTests {
 		else if (!member.equals("paused")) {
 			this.members.take(member)
 				.onDone()
-				.accept(member.equals("refusing") ? new byte[0] : new Reply(1, 0).encode());
+				.accept(member.equals("refusing") ? new byte[0] : new LogReply(1, 0).encode());
 			pass(500);
 			fail(member, 2, 5000);
 		}
@@ -373,10 +374,10 @@ class EvictionSenderTests {
 	@Test
 	void nodeWithoutTheTopicPublishesEverything() {
 		evict(1);
-		EvictionSender withoutTopic = new EvictionSender(this.log, null, () -> this.now,
+		LogSender withoutTopic = new LogSender(new EvictionSource(this.log), null, () -> this.now,
 				(member) -> CompletableFuture.completedFuture(this.pingResult));
 		withoutTopic.sendDue();
-		assertThat(withoutTopic.eventsNeededAfter()).isZero();
+		assertThat(withoutTopic.gossipNeededAfter()).isZero();
 	}
 
 	@Test
@@ -418,7 +419,7 @@ class EvictionSenderTests {
 	}
 
 	private boolean needsEvents() {
-		return this.sender.eventsNeededAfter() < this.log.last();
+		return this.sender.gossipNeededAfter() < this.log.last();
 	}
 
 }

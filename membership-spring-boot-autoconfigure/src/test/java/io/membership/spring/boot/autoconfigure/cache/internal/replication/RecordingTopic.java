@@ -13,10 +13,10 @@ import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.ReceivedMessage;
 import io.membership.TopicRegistration;
-import io.membership.messaging.EvictionTopic;
-import io.membership.messaging.EvictionTopic.Receiver;
+import io.membership.messaging.LogReply;
+import io.membership.messaging.LogTopic;
+import io.membership.messaging.LogTopic.Receiver;
 import io.membership.node.MembershipFacade;
-import io.membership.spring.boot.autoconfigure.cache.internal.replication.EvictionRequestCodec.Reply;
 import org.jspecify.annotations.Nullable;
 import org.mockito.AdditionalAnswers;
 import org.mockito.invocation.InvocationOnMock;
@@ -25,10 +25,10 @@ import org.mockito.stubbing.Answer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
 
-/** An {@link EvictionTopic} whose members and replies a test controls. */
+/** An {@link LogTopic} whose members and replies a test controls. */
 final class RecordingTopic {
 
-	final EvictionTopic topic = mock(EvictionTopic.class, withSettings().stubOnly().defaultAnswer(this::call));
+	final LogTopic topic = mock(LogTopic.class, withSettings().stubOnly().defaultAnswer(this::call));
 
 	/** The requests that have no reply yet, in the order in which they were sent. */
 	final List<Request> requests = new ArrayList<>();
@@ -114,7 +114,7 @@ final class RecordingTopic {
 		}
 
 		void reply(long position, long memberMillis) {
-			this.onDone.accept(new Reply(position, memberMillis).encode());
+			this.onDone.accept(new LogReply(position, memberMillis).encode());
 		}
 
 		void fail() {

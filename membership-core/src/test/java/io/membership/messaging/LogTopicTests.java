@@ -18,7 +18,7 @@ import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.Messages;
 import io.membership.ReceivedMessage;
-import io.membership.messaging.EvictionTopic.Receiver;
+import io.membership.messaging.LogTopic.Receiver;
 import io.membership.net.Platform;
 import io.membership.node.state.ReadableMemberList;
 import io.membership.packet.Message.Capability;
@@ -39,14 +39,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Tests {@link EvictionTopic} without connections: when it is announced, and which
- * members it names as receivers.
+ * Tests {@link LogTopic} without connections: when it is announced, and which members it
+ * names as receivers.
  */
-class EvictionTopicTests {
+class LogTopicTests {
 
 	private static final long BOOT_ID = 7;
 
-	private static final Payload ONLY_EVICTIONS = topics(EvictionTopic.FILTER);
+	private static final Payload ONLY_EVICTIONS = topics(LogTopic.EVICTIONS_FILTER);
 
 	private final FakeNode node = new FakeNode();
 
@@ -55,7 +55,7 @@ class EvictionTopicTests {
 
 	private final MessageService service = new MessageService(Platform.REAL, this.node, this.members, true);
 
-	private final EvictionTopic topic = this.service.evictionTopic();
+	private final LogTopic topic = this.service.evictionTopic();
 
 	@ParameterizedTest(name = "port pending: {0}, kept: {1}")
 	@CsvSource({ "true, false, true", "false, true, true", "false, false, false" })
@@ -89,7 +89,7 @@ class EvictionTopicTests {
 		this.service.respond("orders", ReceivedMessage::content);
 		this.topic.announce();
 		assertThat(this.node.payload)
-			.isEqualTo(topics(ReceiverDirectory.filterOf("orders") | EvictionTopic.FILTER).toMap());
+			.isEqualTo(topics(ReceiverDirectory.filterOf("orders") | LogTopic.EVICTIONS_FILTER).toMap());
 		assertThat(this.service.requiresTcpPort()).isTrue();
 	}
 
@@ -149,13 +149,13 @@ class EvictionTopicTests {
 
 		assertThat(directory.refusal(uri(2), "orders")).returns(MessageFailure.CANNOT_RECEIVE,
 				MessageException::reason);
-		assertThat(directory.refusal(uri(2), EvictionTopic.NAME)).isNull();
+		assertThat(directory.refusal(uri(2), LogTopic.EVICTIONS)).isNull();
 		assertThat(directory.refusal(uri(2), topicWithTheSameBits())).isNull();
 	}
 
 	@Test
 	void memberWithOtherTopicsIsSentATopicThatItHasYetToAnnounce() {
-		addMember(MemberStatus.ALIVE, topics(EvictionTopic.FILTER | ReceiverDirectory.filterOf("news")),
+		addMember(MemberStatus.ALIVE, topics(LogTopic.EVICTIONS_FILTER | ReceiverDirectory.filterOf("news")),
 				Capability.GOSSIP);
 		assertThat(new ReceiverDirectory(this.members).refusal(uri(2), "orders")).isNull();
 	}
@@ -195,7 +195,7 @@ class EvictionTopicTests {
 	private static String topicWithTheSameBits() {
 		return IntStream.range(0, 100_000)
 			.mapToObj(Integer::toString)
-			.filter((name) -> ReceiverDirectory.mayContain(EvictionTopic.FILTER, ReceiverDirectory.filterOf(name)))
+			.filter((name) -> ReceiverDirectory.mayContain(LogTopic.EVICTIONS_FILTER, ReceiverDirectory.filterOf(name)))
 			.findFirst()
 			.orElseThrow();
 	}

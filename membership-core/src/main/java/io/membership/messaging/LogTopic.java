@@ -1,5 +1,6 @@
 package io.membership.messaging;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,27 +16,35 @@ import io.membership.MessageFailure;
 import io.membership.ReceivedMessage;
 import io.membership.TopicRegistration;
 import io.membership.messaging.ByteBudget.SharedContent;
+import io.membership.packet.Message.Capability;
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that carry the starter's cache evictions. Internal API. Thread-safe.
+ * The requests of a {@link LogSender}, which carry either published events or the
+ * starter's cache evictions. Internal API. Thread-safe.
  * <p>
- * Published events carry whatever these requests cannot, so this topic differs from an
+ * Gossip carries whatever these requests cannot, so such a topic differs from an
  * application's:
  * <ul>
  * <li>It never takes the TCP port, and is announced only if the node keeps that port
  * anyway.</li>
  * <li>It needs no encryption while the application uses no messages. Whoever can reach an
- * unprotected node can already evict with an event.</li>
+ * unprotected node can already publish an event.</li>
  * <li>Its failed requests are not counted.</li>
  * <li>It is served until the node stops.</li>
  * </ul>
  */
-public final class EvictionTopic {
+public final class LogTopic {
 
-	static final String NAME = "membership.cache/1";
+	static final String EVICTIONS = "membership.cache/1";
 
-	static final long FILTER = ReceiverDirectory.filterOf(NAME);
+	static final long EVICTIONS_FILTER = ReceiverDirectory.filterOf(EVICTIONS);
+
+	/** A capability announces this topic, because every node has it. */
+	static final String EVENTS = "membership.events/1";
+
+	private final String name;
 
 	private final MessageService service;
 
@@ -51,14 +60,22 @@ public final class EvictionTopic {
 
 	private volatile boolean wasOpened;
 
+	/** The latest request, which counts only once toward the budget of all queues. */
+	private volatile WeakReference<@Nullable SharedContent> latestContent = new WeakReference<>(null);
+
 	private volatile boolean isRefused;
 
-	EvictionTopic(MessageService service, MessageService.Node node, ReadableMembers members,
+	LogTopic(String name, MessageService service, MessageService.Node node, ReadableMembers members,
 			ReceiverDirectory directory) {
+		this.name = name;
 		this.service = service;
 		this.node = node;
 		this.members = members;
 		this.directory = directory;
+	}
+
+	static boolean isLogTopic(String topic) {
+		return topic.equals(EVICTIONS) || topic.equals(EVENTS);
 	}
 
 	/**
@@ -69,7 +86,7 @@ public final class EvictionTopic {
 		this.wasOpened = true;
 		this.responders.add(responder);
 		if (this.registration == null) {
-			this.registration = this.service.respondWithoutAnnouncing(NAME, this::respond);
+			this.registration = this.service.respondWithoutAnnouncing(this.name, this::respond);
 		}
 		return () -> close(responder);
 	}
@@ -96,7 +113,8 @@ public final class EvictionTopic {
 	}
 
 	/**
-	 * Tells the other members of this topic, if the running node keeps its TCP port.
+	 * Tells the other members that this node receives evictions, if the running node
+	 * keeps its TCP port.
 	 * @return {@code false} if the node has yet to bind that port
 	 * @throws MessageException if the node's metadata is full
 	 */
@@ -104,7 +122,7 @@ public final class EvictionTopic {
 		boolean isPending = this.node.isTcpPortPending();
 		if (this.node.keepsTcpPort()) {
 			try {
-				this.service.announce(FILTER, false);
+				this.service.announce(EVICTIONS_FILTER, false);
 			}
 			catch (MessageException ex) {
 				this.isRefused = true;
@@ -135,24 +153,32 @@ public final class EvictionTopic {
 			return;
 		}
 		try {
-			router.request(member, NAME, new SharedContent(content), timeout, false,
-					new PendingRequests.ReplyCallback() {
+			router.request(member, this.name, share(content), timeout, false, new PendingRequests.ReplyCallback() {
 
-						@Override
-						public void onReply(byte[] reply) {
-							onDone.accept(reply);
-						}
+				@Override
+				public void onReply(byte[] reply) {
+					onDone.accept(reply);
+				}
 
-						@Override
-						public void onFailure(MessageException cause) {
-							onDone.accept((cause.reason() == MessageFailure.NO_HANDLER) ? new byte[0] : null);
-						}
+				@Override
+				public void onFailure(MessageException cause) {
+					onDone.accept((cause.reason() == MessageFailure.NO_HANDLER) ? new byte[0] : null);
+				}
 
-					});
+			});
 		}
 		catch (MessageException ex) {
 			onDone.accept(null);
 		}
+	}
+
+	private SharedContent share(byte[] content) {
+		SharedContent shared = this.latestContent.get();
+		if (shared == null || !Identity.isSame(shared.bytes(), content)) {
+			shared = new SharedContent(content);
+			this.latestContent = new WeakReference<>(shared);
+		}
+		return shared;
 	}
 
 	/** Returns a number that changes whenever {@link #receivers()} may have changed. */
@@ -160,23 +186,32 @@ public final class EvictionTopic {
 		return this.members.version();
 	}
 
-	/** Returns the other running and dead members that may have caches. */
+	/** Returns the other running and dead members that may need the log. */
 	public List<Receiver> receivers() {
 		List<Receiver> receivers = new ArrayList<>();
 		MemberUri self = this.members.self().uri();
 		for (Member member : this.members.snapshot().values()) {
 			MemberUri uri = member.uri();
 			boolean isRunning = this.directory.isRunning(uri);
-			boolean hasTopic = ReceiverDirectory.mayContain(ReceiverDirectory.filterIn(member), FILTER);
-			if (!uri.equals(self) && (isRunning || this.directory.isDead(uri)) && !this.members.hasNoCaches(uri)) {
-				receivers.add(new Receiver(uri, member.bootId(), isRunning, hasTopic));
+			if (!uri.equals(self) && (isRunning || this.directory.isDead(uri)) && needsLog(uri)) {
+				receivers.add(new Receiver(uri, member.bootId(), isRunning, hasTopic(member)));
 			}
 		}
 		return receivers;
 	}
 
+	private boolean needsLog(MemberUri member) {
+		return this.name.equals(EVENTS) ? this.members.announces(member, Capability.PUBLICATIONS)
+				: !this.members.announces(member, Capability.NO_CACHES);
+	}
+
+	private boolean hasTopic(Member member) {
+		return this.name.equals(EVENTS) ? this.members.announces(member.uri(), Capability.EVENT_CONNECTIONS)
+				: ReceiverDirectory.mayContain(ReceiverDirectory.filterIn(member), EVICTIONS_FILTER);
+	}
+
 	/**
-	 * Another member that may have caches.
+	 * Another member that may need the log.
 	 *
 	 * @param uri the member's URI
 	 * @param bootId the ID of its process, if known

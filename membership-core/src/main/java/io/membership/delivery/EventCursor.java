@@ -1,0 +1,220 @@
+package io.membership.delivery;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+import io.membership.MemberUri;
+import io.membership.events.EventBroadcaster;
+
+/**
+ * What this node has received of one series. It holds an event back until all earlier
+ * ones are delivered, precede this node's start, or can no longer arrive. All times are
+ * nanoseconds since that start. Confined to the protocol thread.
+ */
+final class EventCursor {
+
+	private static final long UNKNOWN = -1;
+
+	/** Gossip may drop an event from this long after the start as one from before it. */
+	private static final long START_MARGIN = TimeUnit.MILLISECONDS.toNanos(1200);
+
+	/** The time without progress after which the origin is asked, and asked again. */
+	private static final long ASK_DELAY = TimeUnit.SECONDS.toNanos(1);
+
+	/** The time without progress after which an event within the margin is given up. */
+	private static final long START_PATIENCE = TimeUnit.SECONDS.toNanos(2);
+
+	/** The time without progress after which an expired event is given up. */
+	private static final long PATIENCE = TimeUnit.SECONDS.toNanos(5);
+
+	private final MemberUri origin;
+
+	private final long series;
+
+	private final LongConsumer onMissed;
+
+	private final NavigableMap<Long, Held> held = new TreeMap<>();
+
+	/** The sequence up to which no event is expected any more. */
+	private long position = UNKNOWN;
+
+	private long heldBytes;
+
+	private long progressAt;
+
+	private long askedAt;
+
+	/** Whether the previous series of the origin has yet to end. */
+	private boolean isBlocked;
+
+	EventCursor(MemberUri origin, long series, LongConsumer onMissed) {
+		this.origin = origin;
+		this.series = series;
+		this.onMissed = onMissed;
+	}
+
+	MemberUri origin() {
+		return this.origin;
+	}
+
+	long series() {
+		return this.series;
+	}
+
+	long position() {
+		return Math.max(0, this.position);
+	}
+
+	boolean isWaiting() {
+		return !this.held.isEmpty();
+	}
+
+	long heldBytes() {
+		return this.heldBytes;
+	}
+
+	/**
+	 * Delivers an event as soon as it is in order, unless it was delivered or given up.
+	 * @param previousAt when its predecessor was published
+	 */
+	void offer(long sequence, long previousAt, int bytes, Runnable delivery, long now) {
+		if (sequence > this.position && !this.held.containsKey(sequence)) {
+			hold(sequence, new Held(previousAt, bytes, delivery), now);
+		}
+	}
+
+	/**
+	 * Runs an action as soon as the series' last event is delivered or given up.
+	 * @param lastAt when that event was published
+	 */
+	void onEnd(long last, long lastAt, int bytes, Runnable action, long now) {
+		if (this.position >= last) {
+			action.run();
+		}
+		else {
+			hold(last + 1, new Held(lastAt, bytes, action), now);
+		}
+	}
+
+	private void hold(long sequence, Held event, long now) {
+		this.progressAt = isWaiting() ? this.progressAt : now;
+		Held replaced = this.held.put(sequence, event);
+		this.heldBytes += event.bytes - ((replaced != null) ? replaced.bytes : 0);
+		advance(now);
+	}
+
+	void block() {
+		this.isBlocked = true;
+	}
+
+	void unblock(long now) {
+		this.isBlocked = false;
+		this.progressAt = now;
+		advance(now);
+	}
+
+	private void advance(long now) {
+		while (!this.isBlocked && isWaiting() && isNext(this.held.firstEntry())) {
+			Map.Entry<Long, Held> next = this.held.pollFirstEntry();
+			this.heldBytes -= next.getValue().bytes;
+			this.position = next.getKey();
+			this.progressAt = now;
+			next.getValue().delivery.run();
+		}
+	}
+
+	private boolean isNext(Map.Entry<Long, Held> event) {
+		return event.getKey() == position() + 1 || (this.position == UNKNOWN && event.getValue().previousAt < 0);
+	}
+
+	/**
+	 * Returns whether an event of a request is the next one. A request continues the
+	 * series as long as that holds, with {@link #deliver}.
+	 */
+	boolean expects(long sequence) {
+		return !this.isBlocked && sequence == this.position + 1;
+	}
+
+	void deliver(long sequence, Runnable delivery, long now) {
+		this.position = sequence;
+		this.progressAt = now;
+		delivery.run();
+		advance(now);
+	}
+
+	/**
+	 * Gives up the missing events up to a sequence, because the origin will not send
+	 * them.
+	 * @param lastAt when the event with that sequence was published
+	 * @param firstAt when the first event of the series was published
+	 */
+	void onRequestAfter(long last, long lastAt, long firstAt, long now) {
+		this.progressAt = now;
+		if (this.position == UNKNOWN) {
+			boolean holdsEarlier = isWaiting() && this.held.firstKey() <= last;
+			long before = holdsEarlier ? this.held.firstKey() - 1 : last;
+			begin(before, holdsEarlier ? this.held.firstEntry().getValue().previousAt : lastAt, firstAt);
+		}
+		skipTo(last, now);
+	}
+
+	/**
+	 * Chooses the position of a series of which nothing has been delivered. If the series
+	 * is older than this node, only the latest missing event is known to count.
+	 */
+	private void begin(long missing, long missingAt, long firstAt) {
+		if (missing == 0 || missingAt < START_MARGIN) {
+			this.position = missing;
+		}
+		else {
+			this.position = (firstAt >= 0) ? 0 : missing - 1;
+		}
+	}
+
+	private void skipTo(long last, long now) {
+		advance(now);
+		while (!this.isBlocked && this.position < last) {
+			long missing = isWaiting() ? Math.min(last, this.held.firstKey() - 1) : last;
+			this.onMissed.accept(missing - this.position);
+			this.position = missing;
+			this.progressAt = now;
+			advance(now);
+		}
+	}
+
+	/** Gives up the events that the first held event waits for. */
+	void giveUp(long now) {
+		this.isBlocked = false;
+		Map.Entry<Long, Held> first = this.held.firstEntry();
+		if (this.position == UNKNOWN) {
+			begin(first.getKey() - 1, first.getValue().previousAt, -1);
+		}
+		skipTo(first.getKey() - 1, now);
+	}
+
+	/** Returns whether the awaited events can no longer arrive. */
+	boolean shouldGiveUp(long now) {
+		if (this.isBlocked || !isWaiting()) {
+			return false;
+		}
+		long previousAt = this.held.firstEntry().getValue().previousAt;
+		if (this.position == UNKNOWN && previousAt < START_MARGIN) {
+			return now - this.progressAt >= START_PATIENCE;
+		}
+		return now - previousAt > EventBroadcaster.MAX_AGE.toNanos() && now - this.progressAt >= PATIENCE;
+	}
+
+	/** Returns whether it is time to ask the origin for the awaited events. */
+	boolean tryAsk(long now) {
+		boolean isDue = !this.isBlocked && isWaiting() && now - Math.max(this.progressAt, this.askedAt) >= ASK_DELAY;
+		this.askedAt = isDue ? now : this.askedAt;
+		return isDue;
+	}
+
+	private record Held(long previousAt, int bytes, Runnable delivery) {
+	}
+
+}

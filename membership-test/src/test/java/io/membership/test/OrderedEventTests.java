@@ -1,0 +1,365 @@
+package io.membership.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+
+import io.membership.EventRejectedException;
+import io.membership.Membership;
+import io.membership.MembershipBuilder;
+import io.membership.MembershipObserver;
+import io.membership.MembershipTransport;
+import io.membership.PublishedEvent;
+import io.membership.delivery.EventBacklog;
+import io.membership.node.MembershipFacade;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/**
+ * Tests that the application's events arrive once and in order, or are reported, between
+ * complete nodes.
+ */
+@Timeout(60)
+class OrderedEventTests {
+
+	private static final String LARGE = "x".repeat(64_000);
+
+	@RegisterExtension
+	final CapturedLog log = new CapturedLog("io.membership.delivery");
+
+	private final MessageCluster cluster = new MessageCluster(1);
+
+	private final Map<Membership, List<PublishedEvent>> received = new HashMap<>();
+
+	private final Map<Membership, AtomicLong> missed = new HashMap<>();
+
+	private final Membership publisher = start(MembershipTransport.AUTO);
+
+	private long published;
+
+	@AfterEach
+	void stop() {
+		this.cluster.close();
+	}
+
+	@Test
+	void burstArrivesWithinASecond() {
+		List<Membership> receivers = List.of(start(MembershipTransport.AUTO), start(MembershipTransport.AUTO));
+		publish(5000);
+		this.cluster.run(1);
+		receivers.forEach(this::assertHasAll);
+		this.cluster.run(40);
+		receivers.forEach(this::assertHasAll);
+		assertThat(this.log.warnings()).isEmpty();
+	}
+
+	@Test
+	void eventsWithinTheRateOfGossipNeedNoConnection() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		publishSteadily(200, 25);
+		assertHasAll(receiver);
+		assertThat(this.publisher.messages().statistics().connections()).isZero();
+	}
+
+	@Test
+	void memberWithoutTcpGetsABurstLaterAndDelaysNobody() {
+		Membership slow = start(MembershipTransport.UDP);
+		Membership fast = start(MembershipTransport.AUTO);
+		publish(2000);
+		this.cluster.run(1);
+		assertHasAll(fast);
+		this.cluster.run(40);
+		assertHasAll(slow);
+		assertHasAll(fast);
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "AUTO", "UDP" })
+	void eventOf64kBKeepsItsPlace(MembershipTransport transport) {
+		Membership receiver = start(transport);
+		publish(1);
+		this.publisher.publish("large", LARGE);
+		this.publisher.publish("last", null);
+		this.cluster.run(2);
+		assertThat(events(receiver)).extracting(PublishedEvent::value).containsExactly(1L, LARGE, null);
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "AUTO", "UDP" })
+	void lostPacketsDoNotChangeTheOrder(MembershipTransport transport) {
+		Membership receiver = start(transport);
+		this.cluster.network().links(Link.LAN.withLoss(0.1));
+		publishSteadily(300, 25);
+		this.cluster.run(10);
+		assertHasAll(receiver);
+	}
+
+	@Test
+	void gossipReplacesABlockedConnection() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		this.cluster.cutTcp(receiver, Duration.ofMinutes(1));
+		publish(300);
+		this.cluster.run(6);
+		assertHasAll(receiver);
+	}
+
+	@Test
+	void eventSurvivesTheCrashOfItsPublisher() {
+		Membership first = start(MembershipTransport.AUTO);
+		Membership second = start(MembershipTransport.AUTO);
+		this.cluster.network().cut(this.cluster.host(this.publisher), this.cluster.host(second));
+		publish(1);
+		this.cluster.network().run(Duration.ofMillis(5));
+		this.publisher.crash();
+		this.cluster.run(2);
+		assertHasAll(first);
+		assertHasAll(second);
+	}
+
+	@Test
+	void memberCatchesUpOnABurstAfterAnOutage() {
+		start(MembershipTransport.AUTO);
+		Membership receiver = start(MembershipTransport.AUTO);
+		isolate(receiver);
+		publish(3000);
+		this.cluster.run(10);
+		heal();
+		assertHasAll(receiver);
+	}
+
+	/** The publisher refutes its death, and therefore begins another series. */
+	@Test
+	void eventsFromAnOutageOfThePublisherPrecedeItsLaterOnes() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		start(MembershipTransport.AUTO);
+		publish(1);
+		this.cluster.run(1);
+		isolate(this.publisher);
+		publishSteadily(200, 50);
+		this.cluster.network().heal();
+		publishSteadily(500, 25);
+		this.cluster.run(5);
+		assertHasAll(receiver);
+	}
+
+	@Test
+	void memberSaysHowManyEventsItHasMissedInALongOutage() {
+		start(MembershipTransport.AUTO);
+		Membership receiver = start(MembershipTransport.AUTO);
+		publish(1);
+		this.cluster.run(1);
+		isolate(receiver);
+		publish(7);
+		this.cluster.run(45);
+		heal();
+		assertThat(this.missed.get(receiver)).hasValue(7);
+		assertThat(this.log.warnings()).singleElement().asString().contains("count=7 origins=[h0:3301]");
+		publish(1);
+		this.cluster.run(1);
+		assertThat(numbers(receiver)).containsExactly(1L, 9L);
+	}
+
+	@Test
+	void memberWithoutTcpGivesUpExpiredEvents() {
+		start(MembershipTransport.AUTO);
+		Membership receiver = start(MembershipTransport.UDP);
+		publish(1);
+		this.cluster.run(1);
+		isolate(receiver);
+		publish(7);
+		this.cluster.run(45);
+		heal();
+		publish(1);
+		this.cluster.run(6);
+		assertThat(numbers(receiver)).containsExactly(1L, 9L);
+		assertThat(this.missed.get(receiver)).hasValue(7);
+	}
+
+	@Test
+	void newMemberNeitherGetsNorAwaitsEarlierEvents() {
+		start(MembershipTransport.AUTO);
+		publish(500);
+		this.cluster.run(1);
+		Membership newcomer = start(MembershipTransport.AUTO);
+		publish(1);
+		this.cluster.network().run(Duration.ofMillis(50));
+		assertThat(numbers(newcomer)).containsExactly(501L);
+		this.cluster.run(40);
+		assertThat(numbers(newcomer)).containsExactly(501L);
+		assertThat(this.missed.get(newcomer)).hasValue(0);
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "AUTO", "UDP" })
+	void gracefulShutdownSendsTheBacklogFirst(MembershipTransport transport) {
+		Membership receiver = start(transport);
+		publish(400);
+		this.publisher.close();
+		this.cluster.run(1);
+		assertHasAll(receiver);
+		assertThat(this.log.warnings()).isEmpty();
+	}
+
+	@Test
+	void bothEndsReportABacklogThatOutlastsTheShutdown() {
+		Membership receiver = start(MembershipTransport.UDP);
+		publish(1000);
+		this.publisher.close();
+		this.cluster.run(40);
+		assertThat(numbers(receiver)).isSorted().endsWith(1000L).hasSizeBetween(550, 650);
+		assertThat(this.missed.get(receiver)).hasValue(1000 - numbers(receiver).size());
+		assertThat(this.log.warnings()).anyMatch((line) -> line.startsWith("This node has left before all members"));
+	}
+
+	@Test
+	void fullBacklogRejectsEventsUntilTheMembersHaveTakenThem() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		int accepted = fillBacklog();
+		assertThat(accepted).isBetween(500, 530);
+		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> this.publisher.publish("large", LARGE))
+			.withMessageContaining("32 MiB");
+		this.cluster.run(10);
+		assertThat(events(receiver)).hasSize(accepted);
+		this.publisher.publish("large", LARGE);
+	}
+
+	@Test
+	void nodeWithoutOtherMembersHasNoBacklog() {
+		for (int i = 0; i < 600; i++) {
+			this.publisher.publish("large", LARGE);
+			this.cluster.network().run(Duration.ofMillis(10));
+		}
+		this.cluster.run(1);
+		assertThat(backlog().waitingBytes()).isZero();
+	}
+
+	@Test
+	void reservedEventIsAcceptedByAFullBacklog() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		List<EventBacklog.Reservation> reservations = new ArrayList<>();
+		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> {
+			while (reservations.size() < 1000) {
+				reservations.add(backlog().reserve("large", LARGE));
+			}
+		});
+		reservations.getFirst().add("large", LARGE);
+		reservations.forEach(EventBacklog.Reservation::close);
+		this.publisher.publish("large", LARGE);
+		this.cluster.run(1);
+		assertThat(events(receiver)).hasSize(2);
+	}
+
+	@Test
+	void eventsFromBeforeTheStartAreSentAfterTheJoin() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		this.publisher.leave();
+		while (this.published < 300) {
+			backlog().addEvenIfStopped("event", ++this.published);
+		}
+		this.cluster.run(40);
+		this.publisher.start();
+		this.cluster.run(3);
+		assertHasAll(receiver);
+	}
+
+	@Test
+	void backlogDelaysNoEventOfTheLibrary() {
+		Membership receiver = start(MembershipTransport.UDP);
+		publish(2000);
+		this.cluster.run(3);
+		for (int i = 0; i < 20; i++) {
+			this.publisher.publish("membership.bus", i);
+			this.publisher.publish("membership.cache", i);
+		}
+		this.cluster.network().run(Duration.ofMillis(100));
+		assertThat(events(receiver)).filteredOn((event) -> event.name().startsWith("membership.")).hasSize(40);
+	}
+
+	private int fillBacklog() {
+		int accepted = 0;
+		try {
+			for (; accepted < 1000; accepted++) {
+				this.publisher.publish("large", LARGE);
+			}
+		}
+		catch (EventRejectedException ex) {
+			// The caller checks the count
+		}
+		return accepted;
+	}
+
+	private Membership start(MembershipTransport transport) {
+		List<PublishedEvent> events = new CopyOnWriteArrayList<>();
+		AtomicLong count = new AtomicLong();
+		UnaryOperator<MembershipBuilder> settings = (builder) -> builder.transport(transport)
+			.observer(new MembershipObserver() {
+
+				@Override
+				public void eventsMissed(long more) {
+					count.addAndGet(more);
+				}
+
+			});
+		Membership node = this.cluster.start(settings);
+		node.addPublishedEventListener(events::add);
+		this.received.put(node, events);
+		this.missed.put(node, count);
+		this.cluster.run(2);
+		return node;
+	}
+
+	private EventBacklog backlog() {
+		return ((MembershipFacade) this.publisher).eventBacklog();
+	}
+
+	private void publish(int count) {
+		for (int i = 0; i < count; i++) {
+			this.publisher.publish("event", ++this.published);
+		}
+	}
+
+	private void publishSteadily(int count, int intervalMillis) {
+		for (int i = 0; i < count; i++) {
+			publish(1);
+			this.cluster.network().run(Duration.ofMillis(intervalMillis));
+		}
+	}
+
+	private void isolate(Membership node) {
+		this.cluster.network().isolate(List.of(this.cluster.host(node)));
+	}
+
+	private void heal() {
+		this.cluster.network().heal();
+		this.cluster.run(15);
+	}
+
+	private List<PublishedEvent> events(Membership node) {
+		assertThat(this.cluster.host(node).awaitListeners(Duration.ofSeconds(30))).isTrue();
+		return Objects.requireNonNull(this.received.get(node));
+	}
+
+	private List<Long> numbers(Membership node) {
+		return events(node).stream().map((event) -> (Long) Objects.requireNonNull(event.value())).toList();
+	}
+
+	private void assertHasAll(Membership node) {
+		assertThat(numbers(node)).isEqualTo(LongStream.rangeClosed(1, this.published).boxed().toList());
+		assertThat(this.missed.get(node)).hasValue(0);
+	}
+
+}
