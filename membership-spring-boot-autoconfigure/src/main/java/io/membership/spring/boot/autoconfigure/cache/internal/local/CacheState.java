@@ -13,12 +13,13 @@ import org.springframework.cache.Cache;
  * @param hasDeferredPut whether an unknown class has been seen to defer a put
  */
 public record CacheState(CacheLoadTracker loads, CacheKeyTypes keyTypes, BackingCaches backingCaches,
-		UncachedLoads uncachedLoads, AtomicBoolean isNativeCacheObtained, AtomicBoolean hasDeferredPut) {
+		UncachedLoads uncachedLoads, SharedReloads sharedReloads, AtomicBoolean isNativeCacheObtained,
+		AtomicBoolean hasDeferredPut) {
 
 	public static CacheState create(RecentEvictions recent) {
 		CacheLoadTracker loads = new CacheLoadTracker(recent);
 		return new CacheState(loads, new CacheKeyTypes(() -> loads.onEviction(null, true)), new BackingCaches(),
-				new UncachedLoads(), new AtomicBoolean(), new AtomicBoolean());
+				new UncachedLoads(), new SharedReloads(loads), new AtomicBoolean(), new AtomicBoolean());
 	}
 
 	/**
