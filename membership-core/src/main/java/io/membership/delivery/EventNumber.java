@@ -3,8 +3,8 @@ package io.membership.delivery;
 /**
  * The number with which an ordered event is gossiped. It also says how long before the
  * event its predecessor was published, from which a receiver knows whether to wait for
- * that one. Both are in one number, which members forward unchanged. See "Order" in
- * docs/maintainers/wire-protocol.md.
+ * that one. Both are in one number, which members forward unchanged. See "Order of
+ * events" in docs/maintainers/wire-protocol.md.
  *
  * @param sequence the position in the series, from 1
  * @param intervalMillis the time since the previous event, which the encoding rounds up

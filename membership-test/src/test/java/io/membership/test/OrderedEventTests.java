@@ -233,7 +233,7 @@ class OrderedEventTests {
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> this.publisher.publish("large", LARGE))
 			.withMessageContaining("32 MiB");
 		this.cluster.run(10);
-		assertThat(events(receiver)).hasSize(accepted);
+		assertThat(events(receiver).size()).isEqualTo(accepted);
 		this.publisher.publish("large", LARGE);
 	}
 

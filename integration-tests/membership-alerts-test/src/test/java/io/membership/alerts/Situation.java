@@ -166,10 +166,10 @@ record Situation(String name, @Nullable String alert, Consumer<MonitoredCluster>
 				failure("connections keep breaking", "MessagesLost",
 						(cluster) -> cluster.every(2,
 								(i) -> cluster.network.restartProxy(cluster.hosts("c"), Duration.ofSeconds(1)))),
-				failure("too many events", "DeliveryFails/event-refused",
+				failure("too large events", "DeliveryFails/event-refused",
 						(cluster) -> cluster.every(4,
-								(i) -> assertThatRuntimeException().isThrownBy(() -> IntStream.range(0, 1000)
-									.forEach((value) -> cluster.get("a").node().publish("tick", value))))),
+								(i) -> assertThatRuntimeException()
+									.isThrownBy(() -> cluster.get("a").node().publish("tick", "x".repeat(65_000))))),
 				failure("unreadable events", "DeliveryFails/event-unreadable",
 						(cluster) -> cluster.every(1,
 								(i) -> cluster.get("a").node().publish("order-placed", List.of(1)))),

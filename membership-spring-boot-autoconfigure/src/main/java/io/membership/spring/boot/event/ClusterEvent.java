@@ -12,7 +12,7 @@ import org.springframework.context.ApplicationEventPublisher;
  * Marks a record or class as a cluster-wide application event. When such an object is
  * {@linkplain ApplicationEventPublisher#publishEvent(Object) published}, local listeners
  * receive it immediately, like any event. Listeners on the other instances receive it
- * within about a second. <pre class="code">
+ * once, and in the order of its publisher. <pre class="code">
  * &#064;ClusterEvent("prices-changed")
  * public record PricesChanged(String currency) {
  * }
@@ -28,9 +28,9 @@ import org.springframework.context.ApplicationEventPublisher;
  * </pre>
  * <p>
  * Inside a transaction, the event is sent to the other instances after the commit, and
- * never after a rollback. {@code publishEvent} throws an exception if the event is too
- * large. It also throws if the event's fields have values but Jackson would serialize
- * none of them, for example because the class has no getters.
+ * never after a rollback. {@code publishEvent} throws an exception if the event exceeds
+ * 64 kB, or too many events are waiting. It also throws if the event's fields have values
+ * but Jackson would serialize none of them, for example because the class has no getters.
  * <p>
  * A receiving instance deserializes the event with Jackson. It needs a type with the same
  * {@linkplain #value() event name}; the class name may differ. A listener must name that

@@ -32,7 +32,7 @@ class FailedStartupTests {
 			.withBean(CacheManager.class, ConcurrentMapCacheManager::new)
 			.withUserConfiguration(Importer.class)
 			.run((context) -> assertThat(context).getFailure().hasRootCauseMessage("The import is invalid"));
-		assertThat(output).contains("reason=The application failed to start")
+		assertThat(output).contains("this node was closed before it could send them: count=1")
 			.contains("were not sent, because the application failed to start")
 			.doesNotContain("BeanCreationNotAllowedException", "has stopped");
 	}

@@ -12,13 +12,10 @@ import io.membership.spring.boot.autoconfigure.ShopInstance.Shop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.support.GenericApplicationContext;
@@ -28,7 +25,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests the time between the start of the web server and the join. */
 @Tag("slow")
-@ExtendWith(OutputCaptureExtension.class)
 class StartupTests {
 
 	private final ShopInstance running = new ShopInstance(WebApplicationType.NONE, null, (context) -> {
@@ -64,16 +60,16 @@ class StartupTests {
 	}
 
 	@Test
-	void fullQueueIsReportedAndSentEvenIfTheApplicationClosesAtOnce(CapturedOutput output) {
+	void burstOfTheStartupIsSentEvenIfTheApplicationClosesAtOnce() {
 		try (ShopInstance started = new ShopInstance(WebApplicationType.SERVLET, this.running,
 				onServerStart((context) -> {
 					for (int i = 0; i < 300; i++) {
 						context.publishEvent(new PriceChanged("tea"));
 					}
 				}))) {
-			assertThat(output).containsOnlyOnce("256 events from the startup are already waiting");
+			assertThat(started.context.isRunning()).isTrue();
 		}
-		await().until(() -> this.running.shop.received.size() == 256);
+		await().until(() -> this.running.shop.received.size() == 300);
 	}
 
 	private Consumer<GenericApplicationContext> slowSeed(long millis) {

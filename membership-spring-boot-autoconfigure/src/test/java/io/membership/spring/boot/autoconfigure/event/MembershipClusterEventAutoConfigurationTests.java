@@ -213,13 +213,13 @@ class MembershipClusterEventAutoConfigurationTests {
 
 	@Test
 	void oversizedEventIsRejectedWhenItIsPublished() {
-		PricesChanged large = new PricesChanged("x".repeat(2000), null, List.of());
+		PricesChanged large = new PricesChanged("x".repeat(65_000), null, List.of());
 		this.transactionRunner.run((context) -> {
 			assertThatExceptionOfType(InvalidPayloadException.class).isThrownBy(() -> context.publishEvent(large));
 			transaction(context)
 				.executeWithoutResult((status) -> assertThatExceptionOfType(InvalidPayloadException.class)
 					.isThrownBy(() -> context.publishEvent(large))
-					.withMessageContainingAll("prices-changed", "1472"));
+					.withMessageContainingAll("prices-changed", "65000"));
 			assertThat(received(context)).isEmpty();
 		});
 	}
@@ -250,22 +250,6 @@ class MembershipClusterEventAutoConfigurationTests {
 				}
 			});
 		}
-	}
-
-	@Test
-	void eventOfAStoppedContextIsCheckedAtOnceAndSentAfterTheRestart() {
-		this.contextRunner.run((context) -> {
-			Membership node = context.getBean(Membership.class);
-			context.stop();
-			node.close();
-			context.publishEvent(new StockCounted(1));
-			assertThatExceptionOfType(InvalidPayloadException.class)
-				.isThrownBy(() -> context.publishEvent(new PricesChanged("x".repeat(2000), null, List.of())));
-			assertThat(this.cluster.events()).isEmpty();
-			node.start();
-			context.start();
-			assertThat(this.cluster.events()).extracting(PublishedEvent::name).containsExactly("shop/stock-counted");
-		});
 	}
 
 	@Test

@@ -193,16 +193,26 @@ class ClusterEventTracingTests {
 	@Test
 	void eventIsSentWithoutATraceThatDoesNotFit() {
 		Membership node = this.sender.getBean(Membership.class);
-		int usual = node.options().maxPacketSize();
-		node.updateOptions((options) -> options.maxPacketSize(1200));
-		String text = IntStream.iterate(1200, (length) -> length - 10)
+		String text = IntStream.iterate(65_000, (length) -> length - 10)
 			.mapToObj("x"::repeat)
 			.filter((tried) -> catchThrowable(() -> node.checkPublishable("note", Map.of("text", tried))) == null)
 			.findFirst()
 			.orElseThrow();
 		publishAndAwaitTrace(() -> this.sender.publishEvent(new Note(text)));
-		node.updateOptions((options) -> options.maxPacketSize(usual));
 		assertThat(this.cluster.events()).extracting(PublishedEvent::value).containsExactly(Map.of("text", text));
+	}
+
+	@Test
+	void traceIsOmittedOnlyIfTheEventWouldNoLongerFitInAPacket() {
+		List<Boolean> isTraced = new ArrayList<>();
+		try (Membership node = Membership.builder().bindAddress("127.0.0.1").port(0).build()) {
+			for (int length : List.of(1000, 1350, 2000)) {
+				Map<String, String> value = Map.of("text", "x".repeat(length));
+				this.sender.getBean(ClusterEventTracing.class)
+					.publish(node, "note", value, (sent) -> isTraced.add(!value.equals(sent)));
+			}
+		}
+		assertThat(isTraced).containsExactly(true, false, true);
 	}
 
 	@Test
