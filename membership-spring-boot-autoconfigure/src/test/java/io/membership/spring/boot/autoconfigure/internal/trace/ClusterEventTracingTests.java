@@ -185,7 +185,7 @@ class ClusterEventTracingTests {
 	void failuresAreRecordedOnBothSides() {
 		assertFailed(span(inNewTrace(() -> this.sender.publishEvent(new Note("fail"))), "note process"));
 		assertFailed(span(inNewTrace(() -> assertThatExceptionOfType(InvalidPayloadException.class)
-			.isThrownBy(() -> this.sender.publishEvent(new Note("x".repeat(2000))))), "note publish"));
+			.isThrownBy(() -> this.sender.publishEvent(new Note("x".repeat(65_000))))), "note publish"));
 		this.plain.publish("note", Map.of("unknown", 1, "membership.trace", PARENT));
 		assertFailed(span(TRACE, "note process"));
 	}
