@@ -80,7 +80,7 @@ final class AncestorContextClusterEventSender implements ApplicationListener<Pay
 	@Override
 	public void onApplicationEvent(PayloadApplicationEvent<?> event) {
 		Object payload = event.getPayload();
-		if (!(event instanceof RemoteEvent) && ClusterEventTypeRegistry.annotation(payload.getClass()) != null
+		if (!(event instanceof RemoteEvent) && ClusterEventTypeRegistry.isClusterEvent(payload.getClass())
 				&& handledEvents.add(event)
 				&& !sentPayloads.get().removeIf((reference) -> reference.refersTo(payload))) {
 			this.sender.accept(event);
