@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 import com.hazelcast.config.Config;
-import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NearCacheConfig;
 import com.hazelcast.config.SerializerConfig;
 import com.hazelcast.core.Hazelcast;
@@ -27,18 +26,14 @@ final class HazelcastCachePair implements CachePair {
 	HazelcastCachePair(IntConsumer onRemoved) {
 		HazelcastInstance writer = start(List.of(), (key) -> {
 		});
-		int port = writer.getCluster().getLocalMember().getAddress().getPort();
-		HazelcastInstance reader = start(List.of(CachingApplication.HOST + ":" + port), onRemoved);
+		HazelcastInstance reader = start(List.of(LoopbackHazelcast.addressOf(writer)), onRemoved);
 		this.written = writer.getMap(CachingApplication.CACHE);
 		this.read = (NearCachedMapProxyImpl<?, ?>) reader.getMap(CachingApplication.CACHE);
 	}
 
 	private static HazelcastInstance start(List<String> seeds, IntConsumer onRemoved) {
-		Config config = new Config().setLiteMember(!seeds.isEmpty())
-			.setProperty("hazelcast.logging.type", "slf4j")
-			.setProperty("hazelcast.phone.home.enabled", "false")
-			.setProperty("hazelcast.socket.bind.any", "false")
-			.setProperty("hazelcast.wait.seconds.before.join", "0")
+		Config config = LoopbackHazelcast.config(seeds)
+			.setLiteMember(!seeds.isEmpty())
 			.setProperty("hazelcast.map.invalidation.batch.enabled", "false");
 		NearCacheConfig nearCache = new NearCacheConfig();
 		nearCache.getEvictionConfig().setSize(Integer.MAX_VALUE);
@@ -46,11 +41,6 @@ final class HazelcastCachePair implements CachePair {
 		config.getSerializationConfig()
 			.addSerializerConfig(
 					new SerializerConfig().setTypeClass(Key.class).setImplementation(new KeySerializer(onRemoved)));
-		config.getNetworkConfig().setPort(0).getInterfaces().setEnabled(true).addInterface(CachingApplication.HOST);
-		JoinConfig join = config.getNetworkConfig().getJoin();
-		join.getAutoDetectionConfig().setEnabled(false);
-		join.getMulticastConfig().setEnabled(false);
-		join.getTcpIpConfig().setEnabled(true).setMembers(seeds);
 		return Hazelcast.newHazelcastInstance(config);
 	}
 

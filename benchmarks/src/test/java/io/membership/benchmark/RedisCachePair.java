@@ -6,13 +6,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.support.caching.CacheAccessor;
 import io.lettuce.core.support.caching.CacheFrontend;
 import io.lettuce.core.support.caching.ClientSideCaching;
-import io.membership.testsupport.ServerPorts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisCachePair implements CachePair {
 
-	private static final int CONNECT_ATTEMPTS = 100;
-
-	private final Process server;
+	private final RedisServer server;
 
 	private final RedisClient writingClient;
 
@@ -35,29 +31,12 @@ final class RedisCachePair implements CachePair {
 	private final Map<String, String> entries = new ConcurrentHashMap<>();
 
 	RedisCachePair(IntConsumer onRemoved) throws IOException, InterruptedException {
-		int port = ServerPorts.free();
-		this.server = new ProcessBuilder("redis-server", "--bind", CachingApplication.HOST, "--port",
-				String.valueOf(port), "--save", "")
-			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-			.start();
-		this.writingClient = RedisClient.create("redis://" + CachingApplication.HOST + ":" + port);
-		this.readingClient = RedisClient.create("redis://" + CachingApplication.HOST + ":" + port);
-		this.writer = connect(this.writingClient);
+		this.server = new RedisServer();
+		this.writingClient = this.server.newClient();
+		this.readingClient = this.server.newClient();
+		this.writer = RedisServer.connect(this.writingClient::connect);
 		this.reader = ClientSideCaching.enable(new ObservedCache(this.entries, onRemoved), this.readingClient.connect(),
 				TrackingArgs.Builder.enabled());
-	}
-
-	private static StatefulRedisConnection<String, String> connect(RedisClient client) throws InterruptedException {
-		for (int attempt = 1; attempt < CONNECT_ATTEMPTS; attempt++) {
-			try {
-				return client.connect();
-			}
-			catch (RedisConnectionException ex) {
-				// The server gives no signal when it has started
-				Thread.sleep(50);
-			}
-		}
-		return client.connect();
 	}
 
 	@Override
@@ -86,7 +65,7 @@ final class RedisCachePair implements CachePair {
 	public void close() {
 		this.writingClient.shutdown();
 		this.readingClient.shutdown();
-		this.server.destroy();
+		this.server.close();
 	}
 
 	private record ObservedCache(Map<String, String> entries,
