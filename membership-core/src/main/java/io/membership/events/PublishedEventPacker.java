@@ -1,5 +1,6 @@
 package io.membership.events;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -87,6 +88,8 @@ final class PublishedEventPacker {
 
 		private final PacketBuilder<Publication> packet;
 
+		private final List<Publication> events = new ArrayList<>();
+
 		private final int envelopeBytes = format().sizeOf(message(List.of()));
 
 		private int eventBytes;
@@ -106,9 +109,13 @@ final class PublishedEventPacker {
 			boolean isLarge = size > smallCapacity();
 			boolean exceedsSmallPacket = this.limitToSmallPacket
 					&& this.eventBytes + size + ARRAY_HEADER > smallCapacity();
-			if ((!isEmpty() && (exceedsSmallPacket || isLarge != this.hasLargeEvents)) || !this.packet.add(event)) {
+			// The ages grow, and may take more bytes, while the packet waits for a
+			// recipient
+			Publication oldest = event.withAge(EventRetransmissionBuffer.MAX_AGE.toMillis());
+			if ((!isEmpty() && (exceedsSmallPacket || isLarge != this.hasLargeEvents)) || !this.packet.add(oldest)) {
 				return false;
 			}
+			this.events.add(event);
 			this.eventBytes += size - this.envelopeBytes;
 			this.hasLargeEvents = isLarge;
 			return true;
@@ -121,7 +128,7 @@ final class PublishedEventPacker {
 		/** Sends the packet unless it is empty. */
 		void send() {
 			if (!isEmpty()) {
-				PublishedEventPacker.this.bridge.send(this.recipients, message(this.packet.items()));
+				PublishedEventPacker.this.bridge.send(this.recipients, message(this.events));
 			}
 		}
 
