@@ -201,7 +201,15 @@ public final class EventReplayProtection {
 	 */
 	public Verdict check(MemberUri sender, long ageNanos, long marginNanos) {
 		boolean proven = this.environment.format().wasSentSince(this.clock.nanoTime() - PROOF_VALIDITY_NANOS);
-		Verdict verdict = proven ? checkAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN;
+		return challengeIfUnproven(sender, proven ? checkAge(sender, ageNanos, marginNanos) : Verdict.UNPROVEN);
+	}
+
+	/** Like {@link #check}, for an event from a connection, which cannot be a replay. */
+	public Verdict checkFromConnection(MemberUri sender, long ageNanos, long marginNanos) {
+		return challengeIfUnproven(sender, checkAge(sender, ageNanos, marginNanos));
+	}
+
+	private Verdict challengeIfUnproven(MemberUri sender, Verdict verdict) {
 		if (verdict == Verdict.UNPROVEN) {
 			challenge(sender);
 		}
