@@ -41,6 +41,9 @@ final class EventCursor {
 	/** The sequence up to which no event is expected any more. */
 	private long position = UNKNOWN;
 
+	/** The sequence of the last event, once a later series has named it. */
+	private long end = Long.MAX_VALUE;
+
 	private long heldBytes;
 
 	private long progressAt;
@@ -66,6 +69,11 @@ final class EventCursor {
 
 	long position() {
 		return Math.max(0, this.position);
+	}
+
+	/** Returns the position for the origin, which knows no sequence beyond the end. */
+	long confirmed() {
+		return Math.min(position(), this.end);
 	}
 
 	boolean isWaiting() {
@@ -95,6 +103,7 @@ final class EventCursor {
 			action.run();
 		}
 		else {
+			this.end = last;
 			hold(last + 1, new Held(lastAt, bytes, action), now);
 		}
 	}
