@@ -367,6 +367,11 @@ public final class SimulatedMesh {
 		return this.simulation.counters().snapshot();
 	}
 
+	/** Returns how many events all members together have reported as missed. */
+	long missedEvents() {
+		return this.simulation.counters().missedEvents();
+	}
+
 	/**
 	 * Returns a hash of all packets and their send times, to check that two simulations
 	 * behaved identically.

@@ -25,6 +25,8 @@ final class TrafficCounters implements MembershipObserver {
 
 	private int largest;
 
+	private long missedEvents;
+
 	private static <E extends Enum<E>> Map<E, long[]> counters(Class<E> type) {
 		Map<E, long[]> counters = new EnumMap<>(type);
 		for (E key : type.getEnumConstants()) {
@@ -43,6 +45,15 @@ final class TrafficCounters implements MembershipObserver {
 	@Override
 	public void dropped(DropReason reason) {
 		add(this.dropped, reason, 1);
+	}
+
+	@Override
+	public void eventsMissed(long count) {
+		this.missedEvents += count;
+	}
+
+	long missedEvents() {
+		return this.missedEvents;
 	}
 
 	void countRumors(int copies) {

@@ -224,6 +224,7 @@ final class FaultScenarioCluster implements AutoCloseable {
 		String freeAddress = isTaken(address, port) ? nextHost() : address;
 		VirtualHost host = this.network.host(freeAddress);
 		host.useDeterministicListeners();
+		MissedEventCounter missedEvents = new MissedEventCounter();
 		MembershipBuilder builder = Membership.builder()
 			.platform(host)
 			.port(port)
@@ -232,13 +233,13 @@ final class FaultScenarioCluster implements AutoCloseable {
 			.encryption(this.encryption)
 			.allowUnprotectedMessages(true)
 			.options(isTarantool ? this.scenario.tarantoolOptions(number) : this.scenario.options(number))
-			.observer(this.recovery);
+			.observers(List.of(this.recovery, missedEvents));
 		builder.allowedMembers(allowlistOf(number));
 		if (name != null && !this.stopped.stream().anyMatch((node) -> name.equals(node.name()))) {
 			this.network.name(name, host);
 		}
 		Membership membership = builder.build();
-		FaultScenarioNode node = new FaultScenarioNode(host, freeAddress, name, membership, isTarantool);
+		FaultScenarioNode node = new FaultScenarioNode(host, freeAddress, name, membership, isTarantool, missedEvents);
 		node.keyGeneration(this.keyGeneration);
 		this.checkers.forEach((checker) -> checker.attach(node));
 		try {

@@ -24,21 +24,25 @@ final class FaultScenarioNode {
 
 	private final boolean isTarantool;
 
+	private final MissedEventCounter missedEvents;
+
 	private Duration startedAt = Duration.ZERO;
 
 	private int keyGeneration;
 
 	FaultScenarioNode(VirtualHost host, String address, @Nullable String name, Membership membership,
-			boolean isTarantool) {
+			boolean isTarantool, MissedEventCounter missedEvents) {
 		this.host = host;
 		this.address = address;
 		this.name = name;
 		this.membership = membership;
 		this.isTarantool = isTarantool;
+		this.missedEvents = missedEvents;
 	}
 
 	void start(Duration now) {
 		this.startedAt = now;
+		this.missedEvents.reset();
 		this.membership.start();
 	}
 
@@ -65,6 +69,10 @@ final class FaultScenarioNode {
 
 	void keyGeneration(int generation) {
 		this.keyGeneration = generation;
+	}
+
+	MissedEventCounter missedEvents() {
+		return this.missedEvents;
 	}
 
 	VirtualHost host() {

@@ -1,11 +1,16 @@
 package io.membership.test;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import io.membership.EventRejectedException;
@@ -13,13 +18,15 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipExtension;
 import io.membership.PublishedEvent;
+import io.membership.test.EventOrderLedger.Publisher;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the delivery guarantees for the application events that members publish to each
  * other (docs/events.md). Every alive, reachable member must receive an event unchanged
  * within about a second. A member must never receive a duplicate, an event that it
- * published itself, or an event that was published before it started.
+ * published itself, or an event that was published before it started. It must receive the
+ * events of a publisher in order, report those that it skips, and report no others.
  */
 final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 
@@ -36,14 +43,28 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	private static final Duration RETENTION = Duration.ofSeconds(31);
 
 	/**
-	 * The number of events that a member may publish at once without exceeding its rate
-	 * limit.
+	 * The number of events that gossip carries at once.
 	 */
 	private static final int MAX_BURST = 100;
 
+	/** How long a member holds events back for an earlier one that has expired. */
+	private static final Duration GIVE_UP_TIME = Duration.ofSeconds(5);
+
 	private static final Duration REFILL_TIME = Duration.ofSeconds(3);
 
+	/** The size up to which an event fits in a packet. */
 	private static final int MAX_EVENT_SIZE = 1100;
+
+	private static final int MAX_LARGE_EVENT_SIZE = 64_000;
+
+	/** The most small events in a burst that exceeds the budget of gossip. */
+	private static final int MAX_LONG_BURST = 400;
+
+	/** A larger cluster gets no long bursts, which keeps the simulation fast. */
+	private static final int MAX_MEMBERS_FOR_LONG_BURST = 30;
+
+	/** The time in which gossip carries one packet to a member without TCP. */
+	private static final Duration GOSSIP_INTERVAL = Duration.ofMillis(20);
 
 	/**
 	 * The maximum number of deliveries (events times members) in one burst, which keeps
@@ -77,6 +98,13 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	 */
 	private final Map<String, Duration> hiddenAge = new HashMap<>();
 
+	private final Map<FaultScenarioNode, Publisher> publishers = new HashMap<>();
+
+	private final Map<FaultScenarioNode, Receiver> receivers = new HashMap<>();
+
+	/** The URIs that each node has had. */
+	private final Map<FaultScenarioNode, Set<MemberUri>> uris = new HashMap<>();
+
 	private Duration idleFrom = Duration.ZERO;
 
 	private Duration slowUntil = Duration.ZERO;
@@ -105,25 +133,64 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 		});
 	}
 
+	@Override
+	public void onStarted(FaultScenarioNode node) {
+		// The order ends at a restart and at a change of the address
+		this.publishers.put(node, new Publisher());
+		this.uris.computeIfAbsent(node, (_) -> new HashSet<>()).add(node.uri());
+	}
+
+	private Publisher observe(FaultScenarioNode node) {
+		Publisher publisher = Objects.requireNonNull(this.publishers.get(node));
+		Duration clockOffset = Duration.of(node.host().wallMicros(), ChronoUnit.MICROS)
+			.minusNanos(node.host().nanoTime());
+		if (!node.host().isFrozen()) {
+			publisher.observe(node.membership().myself().incarnation(), clockOffset, this.cluster.now());
+		}
+		return publisher;
+	}
+
+	private Receiver receiverOf(FaultScenarioNode node) {
+		return this.receivers.compute(node, (_, known) -> (known != null && known.startedAt().equals(node.startedAt()))
+				? known : new Receiver(node.startedAt(), new EventOrderLedger(node.startedAt())));
+	}
+
 	private @Nullable String findProblem(FaultScenarioNode node, PublishedEvent event, SentEvent original) {
+		long reported = node.missedEvents().takeCountAtArrival();
 		if (node.startedAt().equals(original.receivedBy().put(node, node.startedAt()))) {
 			return "duplicate event";
 		}
-		if (node == original.origin() && node.startedAt().compareTo(original.at()) < 0) {
+		if (isOwn(node, original)) {
 			return "event returned to its publisher";
 		}
+		if (precedesStart(node, event.name(), original)) {
+			return "event is older than the receiver";
+		}
+		if (!original.value().equals(event.value())) {
+			return "event was altered";
+		}
+		if (!original.uri().equals(event.origin())) {
+			// An event that still waits when the address changes is sent from the new one
+			return this.uris.getOrDefault(original.origin(), Set.of()).contains(event.origin()) ? null
+					: "event has another origin";
+		}
+		observe(original.origin());
+		return receiverOf(node).ledger().add(original.publisher(), original.position(), reported);
+	}
+
+	private static boolean isOwn(FaultScenarioNode node, SentEvent event) {
+		return node == event.origin() && node.startedAt().compareTo(event.at()) < 0;
+	}
+
+	private boolean precedesStart(FaultScenarioNode node, String name, SentEvent original) {
 		Duration tolerance = (original.at().compareTo(this.slowUntil) < 0) ? SLOW_TRANSIT_TOLERANCE : TRANSIT_TOLERANCE;
 		// No member can measure how long the event waited in the queue of a slow
 		// processor or uplink, so the event may look that much younger
 		Duration limitedUntil = this.cluster.overload().limitedUntil();
 		Duration queuedUntil = (limitedUntil.compareTo(original.at()) > 0) ? limitedUntil : original.at();
-		if (queuedUntil.plus(tolerance)
-			.plus(this.hiddenAge.getOrDefault(event.name(), Duration.ZERO))
-			.compareTo(node.startedAt()) < 0) {
-			return "event is older than the receiver";
-		}
-		return (original.uri().equals(event.origin()) && original.value().equals(event.value())) ? null
-				: "event was altered";
+		return queuedUntil.plus(tolerance)
+			.plus(this.hiddenAge.getOrDefault(name, Duration.ZERO))
+			.compareTo(node.startedAt()) < 0;
 	}
 
 	@Override
@@ -132,9 +199,31 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 		for (int left = random.nextInt(4); left > 0; left--) {
 			FaultScenarioNode origin = this.cluster.randomNode(random);
 			if (usesGossip(origin)) {
-				publish(origin, random.nextInt(MAX_EVENT_SIZE));
+				publishAny(origin, random.nextInt(MAX_EVENT_SIZE));
 			}
 		}
+	}
+
+	/**
+	 * Usually publishes one event of the given size. The size also decides the other
+	 * cases, because further random numbers would change the choices of other checkers.
+	 */
+	private void publishAny(FaultScenarioNode origin, int size) {
+		switch (size % 8) {
+			case 0 -> publishLongBurst(origin, new SplittableRandom(size));
+			case 1 -> publish(origin, new SplittableRandom(size).nextInt(MAX_EVENT_SIZE, MAX_LARGE_EVENT_SIZE));
+			default -> publish(origin, size);
+		}
+	}
+
+	/** Publishes more small events than gossip carries, and a large one among them. */
+	private List<SentEvent> publishLongBurst(FaultScenarioNode origin, SplittableRandom random) {
+		int count = (this.cluster.running().size() <= MAX_MEMBERS_FOR_LONG_BURST)
+				? random.nextInt(2 * MAX_BURST, MAX_LONG_BURST) : 3;
+		int large = random.nextInt(count);
+		return IntStream.range(0, count)
+			.mapToObj((number) -> publish(origin, (number == large) ? 3 * MAX_EVENT_SIZE : 0))
+			.toList();
 	}
 
 	/**
@@ -166,8 +255,9 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	}
 
 	private SentEvent publish(FaultScenarioNode origin, int size) {
-		SentEvent event = new SentEvent(origin, origin.uri(), this.sent.size() + "x".repeat(size), this.cluster.now(),
-				new HashMap<>());
+		Publisher publisher = observe(origin);
+		SentEvent event = new SentEvent(origin, origin.uri(), publisher, publisher.next(this.cluster.now()),
+				this.sent.size() + "x".repeat(size), this.cluster.now(), new HashMap<>());
 		this.sent.add(event);
 		this.idleFrom = this.cluster.now().plus(RETENTION);
 		try {
@@ -175,13 +265,13 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 			return event;
 		}
 		catch (EventRejectedException ex) {
-			throw this.cluster
-				.failure("Events: " + origin + " rejected an event within the rate limit: " + ex.getMessage());
+			throw this.cluster.failure("Events: " + origin + " rejected an event: " + ex.getMessage());
 		}
 	}
 
 	@Override
 	public void checkInvariants() {
+		this.cluster.running().forEach(this::observe);
 		if (!this.cluster.network().faults().everywhere().latency().equals(Link.LAN.latency())) {
 			this.slowUntil = this.cluster.now().plus(SLOW_TRANSIT_TOLERANCE);
 		}
@@ -190,10 +280,35 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 		}
 	}
 
+	/**
+	 * Checks that no node has reported more events than it lacks. A lost link between two
+	 * series counts as an event.
+	 */
+	private void checkReportsAreJustified() {
+		for (FaultScenarioNode node : this.cluster.running()) {
+			long reported = node.missedEvents().count();
+			List<SentEvent> lacking = (reported > 0) ? lackedBy(node) : List.of();
+			int links = lacking.stream().map(SentEvent::publisher).distinct().mapToInt(Publisher::possibleLinks).sum();
+			if (reported > lacking.size() + links) {
+				throw this.cluster.failure("Events: %s has reported %d missed events, but lacks only %d".formatted(node,
+						reported, lacking.size()));
+			}
+		}
+	}
+
+	private List<SentEvent> lackedBy(FaultScenarioNode node) {
+		return IntStream.range(0, this.sent.size()).filter((name) -> {
+			SentEvent event = this.sent.get(name);
+			return !node.startedAt().equals(event.receivedBy().get(node)) && !isOwn(node, event)
+					&& !precedesStart(node, String.valueOf(name), event);
+		}).mapToObj(this.sent::get).toList();
+	}
+
 	@Override
 	public void onHostsStopped(Duration length) {
 		IntStream.range(0, this.sent.size())
 			.forEach((name) -> this.hiddenAge.merge(String.valueOf(name), length, Duration::plus));
+		this.cluster.running().forEach((node) -> receiverOf(node).ledger().extendStartMargin(length));
 	}
 
 	@Override
@@ -209,6 +324,7 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 		Duration timeout = (period.compareTo(DELIVERY_TIMEOUT) > 0) ? period : DELIVERY_TIMEOUT;
 		int burstSize = Math.min(MAX_BURST, MAX_DELIVERIES / this.cluster.running().size());
 		assertDelivered("a single event", 1, timeout, random);
+		assertLongBurstDelivered(timeout, new SplittableRandom(this.sent.size()));
 		switch (random.nextInt(4)) {
 			case 0 -> {
 				this.cluster.run(REFILL_TIME);
@@ -233,6 +349,24 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 			}
 		}
 		this.cluster.recovery().awaitStable(REFILL_TIME);
+		checkReportsAreJustified();
+	}
+
+	/**
+	 * Only a standard setup connects all members by TCP. In any other, the burst has the
+	 * time that gossip needs.
+	 */
+	private void assertLongBurstDelivered(Duration timeout, SplittableRandom random) {
+		Duration byGossip = timeout.plus(GOSSIP_INTERVAL.multipliedBy(MAX_LONG_BURST));
+		assertDelivered("a long burst", (origin) -> publishLongBurst(origin, random),
+				this.cluster.isStandardSetup() ? timeout : byGossip, random);
+		this.cluster.run(REFILL_TIME);
+	}
+
+	private void assertDelivered(String description, int count, Duration within, SplittableRandom random) {
+		assertDelivered(description,
+				(origin) -> IntStream.range(0, count).mapToObj((_) -> publish(origin, MAX_EVENT_SIZE)).toList(), within,
+				random);
 	}
 
 	/**
@@ -241,7 +375,8 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	 * receive the events. A member is checked only if its allowlist accepts the
 	 * publisher. The member and the publisher must also see each other as alive.
 	 */
-	private void assertDelivered(String description, int count, Duration within, SplittableRandom random) {
+	private void assertDelivered(String description, Function<FaultScenarioNode, List<SentEvent>> publication,
+			Duration within, SplittableRandom random) {
 		FaultScenarioNode origin = this.cluster.randomNode(random);
 		if (!usesGossip(origin) || !isWidelyKnown(origin)) {
 			return;
@@ -253,18 +388,31 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 					&& node.sees(origin, MemberStatus.ALIVE) && origin.sees(node, MemberStatus.ALIVE))
 			.filter(this::isWidelyKnown)
 			.toList();
-		List<SentEvent> events = IntStream.range(0, count)
-			.mapToObj((number) -> publish(origin, MAX_EVENT_SIZE))
-			.toList();
+		List<FaultScenarioNode> waiting = recipients.stream().filter((node) -> lacksLastEventOf(origin, node)).toList();
+		List<SentEvent> events = publication.apply(origin);
 		this.cluster.run(within);
+		List<FaultScenarioNode> late = recipients.stream()
+			.filter((node) -> !events.getLast().receivedBy().containsKey(node))
+			.toList();
+		if (!late.isEmpty() && waiting.containsAll(late)) {
+			this.cluster.run(GIVE_UP_TIME);
+		}
 		checkInvariants();
 		for (FaultScenarioNode node : recipients) {
 			long missed = events.stream().filter((event) -> !event.receivedBy().containsKey(node)).count();
 			if (missed > 0) {
 				throw this.cluster.failure("Events: %s was not delivered: %s is missing %d of %d events after %s"
-					.formatted(description, node, missed, count, within));
+					.formatted(description, node, missed, events.size(), within));
 			}
 		}
+	}
+
+	private boolean lacksLastEventOf(FaultScenarioNode origin, FaultScenarioNode node) {
+		return this.sent.reversed()
+			.stream()
+			.filter((event) -> event.origin() == origin)
+			.limit(1)
+			.anyMatch((event) -> !event.receivedBy().containsKey(node) && event.at().compareTo(node.startedAt()) >= 0);
 	}
 
 	/**
@@ -284,12 +432,17 @@ final class PublishedEventDeliveryChecker implements GuaranteeChecker {
 	 *
 	 * @param origin the publisher
 	 * @param uri the publisher's URI at the time of publication
+	 * @param publisher the publishing process at that URI
+	 * @param position the position among the events of that publisher
 	 * @param value the published value
 	 * @param at the time of publication
 	 * @param receivedBy the nodes that have received the event, each with its start time
 	 */
-	private record SentEvent(FaultScenarioNode origin, MemberUri uri, String value, Duration at,
-			Map<FaultScenarioNode, Duration> receivedBy) {
+	private record SentEvent(FaultScenarioNode origin, MemberUri uri, Publisher publisher, int position, String value,
+			Duration at, Map<FaultScenarioNode, Duration> receivedBy) {
+	}
+
+	private record Receiver(Duration startedAt, EventOrderLedger ledger) {
 	}
 
 }

@@ -117,6 +117,15 @@ class SwarmTests {
 	}
 
 	@Test
+	void restartedMemberGetsNoOldBurstFromAStoppedMachine() {
+		List<String> steps = new ArrayList<>();
+		FaultScenario.parse(
+				"nodes/55/2/local,gcm,events/blocked_halves:83789+5768,remove:69202+0,payload:66506+0,reject:62406+7110,broken_lines:64620+7662")
+			.run(steps::add);
+		assertThat(steps).as("the scenario reaches the check").anyMatch((step) -> step.contains(" is stopped while "));
+	}
+
+	@Test
 	void guaranteesHoldWhileDeafMembersUpdateTheirMetadata() {
 		FaultScenario.parse("nodes/1/4/lifelines,events,owners,forgetful/deaf_and_busy:1+0").run();
 	}
