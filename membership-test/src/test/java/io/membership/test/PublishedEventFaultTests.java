@@ -45,7 +45,9 @@ class PublishedEventFaultTests {
 	/**
 	 * A restarted member counts as the same member. With rare seeds, its new process
 	 * receives an event again, because a member that was paused unnoticed forwards the
-	 * event. The manual states this limit.
+	 * event. The manual states this limit. With other rare seeds, a paused member
+	 * overstates the age of an event that it forwards, so that a receiver takes the
+	 * previous event for one from before its start, and does not report it.
 	 */
 	@ParameterizedTest
 	@MethodSource
