@@ -80,6 +80,11 @@ final class EventCursor {
 		return !this.held.isEmpty();
 	}
 
+	/** Returns when the event was published for which the held ones wait. */
+	long awaitedAt() {
+		return this.held.firstEntry().getValue().previousAt;
+	}
+
 	long heldBytes() {
 		return this.heldBytes;
 	}
@@ -165,7 +170,7 @@ final class EventCursor {
 		if (this.position == UNKNOWN) {
 			boolean holdsEarlier = isWaiting() && this.held.firstKey() <= last;
 			long before = holdsEarlier ? this.held.firstKey() - 1 : last;
-			begin(before, holdsEarlier ? this.held.firstEntry().getValue().previousAt : lastAt, firstAt);
+			begin(before, holdsEarlier ? awaitedAt() : lastAt, firstAt);
 		}
 		skipTo(last, now);
 	}
@@ -209,7 +214,7 @@ final class EventCursor {
 		if (this.isBlocked || !isWaiting()) {
 			return false;
 		}
-		long previousAt = this.held.firstEntry().getValue().previousAt;
+		long previousAt = awaitedAt();
 		if (this.position == UNKNOWN && previousAt < START_MARGIN) {
 			return now - this.progressAt >= START_PATIENCE;
 		}
@@ -218,7 +223,9 @@ final class EventCursor {
 
 	/** Returns whether it is time to ask the origin for the awaited events. */
 	boolean tryAsk(long now) {
-		boolean isDue = !this.isBlocked && isWaiting() && now - Math.max(this.progressAt, this.askedAt) >= ASK_DELAY;
+		// Gossip may never bring an event from just after this node's start
+		long delay = (this.position == UNKNOWN && this.askedAt == 0) ? 0 : ASK_DELAY;
+		boolean isDue = !this.isBlocked && isWaiting() && now - Math.max(this.progressAt, this.askedAt) >= delay;
 		this.askedAt = isDue ? now : this.askedAt;
 		return isDue;
 	}

@@ -71,6 +71,12 @@ final class EventLog implements LogSender.Source {
 		return this.due;
 	}
 
+	/** A new member needs no connection for a burst that is no longer kept. */
+	@Override
+	public synchronized long initialPosition() {
+		return (this.due <= dropped()) ? this.due : 0;
+	}
+
 	/** Lets the connections carry all events, because gossip has omitted some. */
 	synchronized void makeAllDue() {
 		this.due = last();

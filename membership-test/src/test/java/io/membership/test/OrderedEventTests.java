@@ -154,6 +154,31 @@ class OrderedEventTests {
 		publishSteadily(500, 25);
 		this.cluster.run(5);
 		assertHasAll(receiver);
+		assertPublisherBecomesIdle();
+	}
+
+	@Test
+	void returningMemberWithBlockedTcpCausesNoEndlessRequests() {
+		start(MembershipTransport.AUTO);
+		Membership receiver = start(MembershipTransport.AUTO);
+		isolate(receiver);
+		publishSteadily(10, 1000);
+		this.cluster.network().heal();
+		this.cluster.cutTcp(receiver, Duration.ofHours(1));
+		this.cluster.run(15);
+		assertHasAll(receiver);
+		assertPublisherBecomesIdle();
+		assertThat(this.log.warnings()).isEmpty();
+	}
+
+	@Test
+	void newMemberNeedsNoConnectionForAnExpiredBurst() {
+		start(MembershipTransport.AUTO);
+		publish(500);
+		assertPublisherBecomesIdle();
+		long sent = this.publisher.messages().statistics().sent();
+		start(MembershipTransport.AUTO);
+		assertThat(this.publisher.messages().statistics().sent()).isEqualTo(sent);
 	}
 
 	@Test
@@ -355,6 +380,13 @@ class OrderedEventTests {
 
 	private List<Long> numbers(Membership node) {
 		return events(node).stream().map((event) -> (Long) Objects.requireNonNull(event.value())).toList();
+	}
+
+	private void assertPublisherBecomesIdle() {
+		this.cluster.run(35);
+		long sent = this.publisher.messages().statistics().sent();
+		this.cluster.run(15);
+		assertThat(this.publisher.messages().statistics().sent()).as("requests").isEqualTo(sent);
 	}
 
 	private void assertHasAll(Membership node) {

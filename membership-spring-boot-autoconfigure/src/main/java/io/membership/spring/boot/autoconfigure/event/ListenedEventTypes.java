@@ -88,9 +88,10 @@ final class ListenedEventTypes {
 	private void addListenerBeans(ConfigurableListableBeanFactory beans) {
 		for (String name : beans.getBeanNamesForType(ApplicationListener.class, true, false)) {
 			addListener(ResolvableType.forClass(beans.getType(name, false)));
-			if (beans.containsBeanDefinition(name)
-					&& beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
-					&& definition.getResolvedFactoryMethod() instanceof Method factory) {
+			Method factory = (beans.containsBeanDefinition(name)
+					&& beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition)
+							? definition.getResolvedFactoryMethod() : null;
+			if (factory != null) {
 				addListener(ResolvableType.forMethodReturnType(factory));
 			}
 		}

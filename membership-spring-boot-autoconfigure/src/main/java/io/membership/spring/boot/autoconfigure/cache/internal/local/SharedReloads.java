@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache.ValueWrapper;
@@ -27,7 +28,8 @@ final class SharedReloads {
 
 	/**
 	 * Returns a value whose load has begun after the key's latest eviction. A reader
-	 * waits for at most two loads, because the second one begins after its arrival.
+	 * waits for at most two successful loads, because the second one begins after its
+	 * arrival.
 	 * @param read reads the cache, which calls its loader
 	 * @param removeAndRead does the same after it has removed an outdated value
 	 */
@@ -39,12 +41,27 @@ final class SharedReloads {
 	}
 
 	private Reload runOrAwait(CacheEntry entry, Supplier<@Nullable ValueWrapper> read) {
+		Reload reload = null;
+		while (reload == null) {
+			reload = tryRunOrAwait(entry, read);
+		}
+		return reload;
+	}
+
+	/** Returns {@code null} if the load of another reader has failed. */
+	private @Nullable Reload tryRunOrAwait(CacheEntry entry, Supplier<@Nullable ValueWrapper> read) {
 		Reload own = new Reload(this.loads.version());
 		Reload earlier = this.running.putIfAbsent(entry, own);
+		if (earlier != null && Identity.isSame(earlier.thread, own.thread)) {
+			// A loader reads its own key, which the cache answers or rejects
+			own.value = read.get();
+			return own;
+		}
 		if (earlier != null) {
 			// Like a wait for Caffeine's lock, this one ignores interrupts
 			earlier.end.join();
-			return earlier;
+			// A failure may be that reader's own, such as an interrupt
+			return (earlier.failure == null) ? earlier : null;
 		}
 		try {
 			own.value = read.get();
@@ -63,6 +80,8 @@ final class SharedReloads {
 	private static final class Reload {
 
 		private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+		private final Thread thread = Thread.currentThread();
 
 		private final long version;
 

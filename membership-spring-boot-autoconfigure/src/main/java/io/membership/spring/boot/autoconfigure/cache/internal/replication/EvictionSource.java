@@ -25,6 +25,12 @@ record EvictionSource(EvictionLog log) implements LogSender.Source {
 		return last();
 	}
 
+	/** A new member also learns of the evictions that are no longer kept. */
+	@Override
+	public long initialPosition() {
+		return 0;
+	}
+
 	@Override
 	public long lastBefore(long millis) {
 		return this.log.lastBefore(millis);

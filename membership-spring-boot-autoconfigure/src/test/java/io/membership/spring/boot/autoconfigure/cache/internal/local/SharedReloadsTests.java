@@ -149,14 +149,20 @@ class SharedReloadsTests {
 	}
 
 	@Test
-	void readersShareAFailureAndTheNextReaderLoadsAgain() {
+	void failureReachesOnlyItsReaderAndTheNextReaderLoadsAgain() {
 		RuntimeException failure = new IllegalArgumentException("on purpose");
 		List<FutureTask<String>> reads = List.of(beginRead(this.cache), beginRead(this.cache));
 		this.results.addAll(List.of(() -> {
 			throw failure;
 		}, () -> "loaded"));
-		reads.forEach((read) -> assertThat(read).failsWithin(PATIENCE).withThrowableThat().withCause(failure));
-		assertThat(this.cache.get(1, String.class)).isEqualTo("loaded");
+		assertThat(reads.getFirst()).failsWithin(PATIENCE).withThrowableThat().withCause(failure);
+		assertThat(reads.getLast()).succeedsWithin(PATIENCE).isEqualTo("loaded");
+	}
+
+	@Test
+	void loaderThatReadsItsOwnKeyFailsAsInPlainSpring() {
+		this.results.add(() -> this.cache.get(1));
+		assertThatIllegalStateException().isThrownBy(() -> this.cache.get(1)).withMessage("Recursive update");
 	}
 
 	@Test
