@@ -46,13 +46,17 @@ final class EventLog implements LogSender.Source {
 		return this.series;
 	}
 
-	synchronized void append(Payload content, long millis) {
+	/**
+	 * Adds an event.
+	 * @param intervalMillis the time since the previous event
+	 */
+	synchronized void append(Payload content, long millis, long intervalMillis) {
 		if (last() == 0) {
 			this.firstMillis = millis;
 			this.lastMillis = millis;
 		}
 		long ordered = Math.max(millis, this.lastMillis);
-		this.entries.append(new Entry(content, ordered, ordered - this.lastMillis, this.totalBytes));
+		this.entries.append(new Entry(content, ordered, intervalMillis, this.totalBytes));
 		this.lastMillis = ordered;
 		this.totalBytes += EventBacklog.costOf(content);
 	}
@@ -60,10 +64,6 @@ final class EventLog implements LogSender.Source {
 	@Override
 	public synchronized long last() {
 		return this.entries.last();
-	}
-
-	synchronized long lastMillis() {
-		return this.lastMillis;
 	}
 
 	@Override
