@@ -28,8 +28,8 @@ record Call(ClientKind kind, ApplicationProcess caller, String method, String id
 		return this.method.equals("GET");
 	}
 
-	boolean isHttp() {
-		return this.kind != ClientKind.GRPC;
+	boolean hasShortTimeout() {
+		return this.kind != ClientKind.GRPC && !this.kind.hasReactiveFailover();
 	}
 
 	boolean hasEnded() {

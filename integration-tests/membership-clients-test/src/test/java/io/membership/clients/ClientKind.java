@@ -71,8 +71,12 @@ enum ClientKind {
 		return this.heading.startsWith("Gateway");
 	}
 
+	boolean hasReactiveFailover() {
+		return this == WEB_CLIENT || this == WEBFLUX_GATEWAY;
+	}
+
 	boolean keepsIdleStreams() {
-		return isGateway() || this == GRPC;
+		return isGateway() || hasReactiveFailover() || this == GRPC;
 	}
 
 }

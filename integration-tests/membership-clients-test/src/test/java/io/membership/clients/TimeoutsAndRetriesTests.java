@@ -39,12 +39,14 @@ class TimeoutsAndRetriesTests {
 	private static final Duration STARTUP = Duration.ofMinutes(4);
 
 	/**
-	 * A call hangs if it takes longer. This is above the page's longest timeout, and
-	 * below the clients' default timeouts.
+	 * A call hangs if it takes longer. This is above the page's short timeouts, and below
+	 * the timeout of reactive failover and the clients' default timeouts.
 	 */
 	private static final Duration HANGING = Duration.ofSeconds(29);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+	private static final Duration TIMEOUT_OF_REACTIVE_FAILOVER = Duration.ofSeconds(60);
 
 	private static final Duration MEMORY_OF_TIMEOUTS = Duration.ofMinutes(1);
 
@@ -122,13 +124,13 @@ class TimeoutsAndRetriesTests {
 	@Test
 	@Order(2)
 	void everyGetSucceedsAndNoPostIsRepeatedAfterAKill() throws Exception {
-		assertOnlyGetsAreRepeated("127.0.0.11", (victim) -> signal(victim, "KILL"));
+		assertOnlyGetsAreRepeated("127.0.0.11", HANGING, (victim) -> signal(victim, "KILL"));
 	}
 
 	@Test
 	@Order(3)
 	void everyGetSucceedsAndNoPostIsRepeatedAfterALostHost() throws Exception {
-		assertOnlyGetsAreRepeated("127.0.0.12", (victim) -> {
+		assertOnlyGetsAreRepeated("127.0.0.12", HANGING, (victim) -> {
 			signal(victim, "STOP");
 			this.network.disconnect(victim.host);
 		});
@@ -138,7 +140,8 @@ class TimeoutsAndRetriesTests {
 	@Order(4)
 	@Tag("exhaustive")
 	void everyGetSucceedsAndNoPostIsRepeatedAfterAFreeze() throws Exception {
-		assertOnlyGetsAreRepeated("127.0.0.13", (victim) -> signal(victim, "STOP"));
+		assertOnlyGetsAreRepeated("127.0.0.13", HANGING.plus(TIMEOUT_OF_REACTIVE_FAILOVER),
+				(victim) -> signal(victim, "STOP"));
 	}
 
 	/** Neither an ejection nor a suspicion hides an instance that only hangs. */
@@ -155,7 +158,7 @@ class TimeoutsAndRetriesTests {
 	}
 
 	private void assertGetsAreRepeatedOnAnUntriedInstance(ApplicationProcess hanging) {
-		List<Call> gets = beginCalls("GET", 12).stream().filter(Call::isHttp).toList();
+		List<Call> gets = beginCalls("GET", 12).stream().filter(Call::hasShortTimeout).toList();
 		awaitEnd(gets, HANGING);
 		assertThat(gets).allMatch((get) -> get.result().equals(this.survivor.host))
 			.extracting((get) -> get.timesReceivedBy(hanging))
@@ -167,18 +170,19 @@ class TimeoutsAndRetriesTests {
 	 * callers, so some of them are still repeated.
 	 */
 	private void assertNoGetIsRepeated(ApplicationProcess other) {
-		awaitEnd(beginCalls("GET", 2).stream().filter(Call::isHttp).toList(), HANGING);
+		awaitEnd(beginCalls("GET", 2).stream().filter(Call::hasShortTimeout).toList(), HANGING);
 		List<Call> gets = beginCalls("GET", 4);
-		awaitEnd(gets.stream().filter(Call::isHttp).toList(), HANGING);
+		awaitEnd(gets.stream().filter(Call::hasShortTimeout).toList(), HANGING);
 		await().untilAsserted(() -> assertThat(gets).allSatisfy(
 				(get) -> assertThat(get.timesReceivedBy(this.survivor) + get.timesReceivedBy(other)).as("%s", get)
 					.isOne()));
-		assertThat(gets).filteredOn((get) -> get.kind().isGateway()).allMatch((get) -> get.result().contains(" 504 "));
+		assertThat(gets).filteredOn((get) -> get.kind().isGateway() && get.hasShortTimeout())
+			.allMatch((get) -> get.result().contains(" 504 "));
 	}
 
 	@Test
 	@Order(6)
-	void idleStreamsStayOpenOnlyThroughGatewaysAndGrpc() {
+	void idleStreamsStayOpenOnlyThroughWebClientGatewaysAndGrpc() {
 		await().atMost(STARTUP).until(() -> System.nanoTime() - this.streamsOpenedAt > IDLE_TIME_OF_STREAMS.toNanos());
 		this.survivor.send("news");
 		this.streams.forEach((kind, stream) -> {
@@ -193,8 +197,9 @@ class TimeoutsAndRetriesTests {
 	/**
 	 * The fault hits calls that the instance has received, calls on idle connections, and
 	 * calls that need a new connection.
+	 * @param limitOfReactivePosts how long a {@code POST} with reactive failover may wait
 	 */
-	private void assertOnlyGetsAreRepeated(String host, Fault fault) throws Exception {
+	private void assertOnlyGetsAreRepeated(String host, Duration limitOfReactivePosts, Fault fault) throws Exception {
 		ApplicationProcess victim = startHoldingInstance(host, MEMORY_OF_TIMEOUTS_AFTER_A_LOSS);
 		List<Call> calls = new ArrayList<>();
 		for (ClientKind kind : ClientKind.values()) {
@@ -205,7 +210,8 @@ class TimeoutsAndRetriesTests {
 		fault.applyTo(victim);
 		calls.addAll(beginCalls("GET", 12));
 		calls.addAll(beginCalls("POST", 2));
-		awaitEnd(calls, HANGING);
+		awaitEnd(calls.stream().filter((call) -> call.isGet() || !call.kind().hasReactiveFailover()).toList(), HANGING);
+		awaitEnd(calls, limitOfReactivePosts);
 
 		List<Call> gets = calls.stream().filter(Call::isGet).toList();
 		System.out.println("The slowest GETs in milliseconds: " + gets.stream()

@@ -3,6 +3,7 @@ package io.membership.clients.applications;
 import java.util.function.Consumer;
 
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -29,7 +30,8 @@ class WebClientCalls implements Client {
 		this.orders.get()
 			.uri("/orders/stream")
 			.retrieve()
-			.bodyToFlux(ServerSentEvent.class)
+			.bodyToFlux(new ParameterizedTypeReference<ServerSentEvent<String>>() {
+			})
 			.doOnNext((event) -> lines.accept(event.toString()))
 			.blockLast();
 	}

@@ -39,13 +39,17 @@
  * is on, an {@code OutlierDetector} judges the other successes and failures.</li>
  * <li>With {@code membership.discovery.safe-retries}, {@code RetryRule} decides whether
  * the client may repeat a failed attempt.</li>
+ * <li>With {@code membership.discovery.reactive-failover}, {@code CallWatcher} ends the
+ * reactive calls that wait for a lost host, and {@code FailoverRule} decides whether a
+ * failed call gets a second attempt.</li>
  * </ol>
  * <h2>Threads and locks</h2>
  * <p>
  * Membership events update the index on the node's thread for prompt listeners, so a slow
  * ordinary listener cannot delay them. Heartbeat events, repeated evictions and health
  * group checks have separate threads. The steps of a call run on the threads of its
- * client.
+ * client. One thread polls the watched calls, and an ended call continues on Reactor's
+ * parallel scheduler.
  * <p>
  * Readers of the index take no lock, because they read an immutable snapshot. A writer
  * takes the monitor of {@code ServiceIndexUpdater} before that of a {@code ServiceIndex},

@@ -42,7 +42,7 @@ class LoadBalancerAotTests {
 		context.register(Application.class);
 		TestPropertyValues
 			.of("spring.cloud.loadbalancer.eager-load.clients=orders", "membership.discovery.safe-retries=true",
-					"spring.cloud.loadbalancer.retry.enabled=true")
+					"membership.discovery.reactive-failover=true", "spring.cloud.loadbalancer.retry.enabled=true")
 			.applyTo(context);
 		Settings settings = Settings.builder()
 			.sourceOutput(directory)

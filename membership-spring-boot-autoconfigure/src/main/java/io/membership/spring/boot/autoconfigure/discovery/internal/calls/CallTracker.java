@@ -18,10 +18,16 @@ import org.springframework.cloud.client.loadbalancer.Response;
 /**
  * Follows each load-balanced call, and passes its {@link CallOutcome} to the
  * {@link InstanceLoadTracker} and a {@link CallListener}. Spring Cloud does not report
- * the cancellation of a reactive call, so {@link WebClientCancellationReporter} and
+ * the cancellation of a reactive call, so {@link WebClientFilterDecorator} and
  * {@link GatewayCancellationReporter} do. Thread-safe.
  */
 public final class CallTracker implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+
+	/**
+	 * The attribute of a repeated {@code WebClient} request with the
+	 * {@link ServiceInstance} on which the first attempt has failed.
+	 */
+	public static final String FAILED_INSTANCE = "io.membership.failedInstance";
 
 	/** The exchange attribute with the latest call of a reactive gateway. */
 	static final String GATEWAY_CALL = Call.class.getName();

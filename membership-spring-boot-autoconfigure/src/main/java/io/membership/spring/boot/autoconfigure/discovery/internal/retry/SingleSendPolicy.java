@@ -48,7 +48,7 @@ final class SingleSendPolicy extends RetryableExchangeFilterFunctionLoadBalancer
 	 * it has created the policy, on the same thread.
 	 */
 	static final class PolicyFactory
-			implements LoadBalancerRetryPolicy.Factory, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+			implements MethodAwarePolicyFactory, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
 		private static final ThreadLocal<@Nullable SingleSendPolicy> STARTING = new ThreadLocal<>();
 

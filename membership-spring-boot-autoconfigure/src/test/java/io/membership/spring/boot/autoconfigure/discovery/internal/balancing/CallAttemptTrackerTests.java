@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.membership.spring.boot.autoconfigure.discovery.internal.calls.CallTracker;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -17,6 +18,7 @@ import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.http.HttpMethod;
 import org.springframework.mock.http.client.MockClientHttpRequest;
+import org.springframework.web.reactive.function.client.ClientRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,6 +71,15 @@ class CallAttemptTrackerTests {
 		assertThat(equalCall).isEqualTo(this.call);
 		candidatesAfter(this.call, this.a);
 		assertThat(candidatesAfter(equalCall, this.b)).containsExactly(this.a, this.c);
+	}
+
+	@Test
+	void repetitionOfReactiveFailoverAvoidsTheFailedInstance() {
+		RequestData repeated = new RequestData(ClientRequest.create(HttpMethod.GET, URI.create("http://orders"))
+			.attribute(CallTracker.FAILED_INSTANCE, this.a)
+			.build());
+		assertThat(this.tracker.earlierAttempts(new DefaultRequest<>(new RequestDataContext(repeated)))
+			.selectUntried(List.of(this.a, this.b))).containsExactly(this.b);
 	}
 
 	@Test

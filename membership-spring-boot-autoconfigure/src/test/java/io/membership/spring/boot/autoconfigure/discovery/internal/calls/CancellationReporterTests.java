@@ -74,7 +74,7 @@ class CancellationReporterTests {
 		ExchangeFilterFunction original = hasRetries ? new RetryableLoadBalancerExchangeFilterFunction(
 				(service) -> new RetryableExchangeFilterFunctionLoadBalancerRetryPolicy(new LoadBalancerProperties()),
 				balancers, List.of()) : new ReactorLoadBalancerExchangeFilterFunction(balancers, List.of());
-		ExchangeFilterFunction filter = (ExchangeFilterFunction) new WebClientCancellationReporter(
+		ExchangeFilterFunction filter = (ExchangeFilterFunction) new WebClientFilterDecorator(
 				new StaticListableBeanFactory(Map.of("calls", this.tracker)))
 			.postProcessAfterInitialization(original, "filter");
 		ClientRequest call = ClientRequest.create(HttpMethod.GET, URI.create("http://orders")).build();

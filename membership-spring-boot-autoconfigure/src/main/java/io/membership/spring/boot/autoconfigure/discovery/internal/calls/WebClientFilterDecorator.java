@@ -18,38 +18,48 @@ import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 
 /**
- * Reports the cancelled calls of a load-balanced {@code WebClient}, by decorating Spring
- * Cloud's filter beans. Each decorator extends the class of its bean, because
- * applications inject the filters by class.
+ * Decorates Spring Cloud's filter beans for a load-balanced {@code WebClient}, to report
+ * cancelled calls and to apply the {@link WebClientCallInterceptor}. Each decorator
+ * extends the class of its bean, because applications inject the filters by class.
  */
-public final class WebClientCancellationReporter implements BeanPostProcessor {
+public final class WebClientFilterDecorator implements BeanPostProcessor {
 
 	private final Supplier<CallTracker> tracker;
 
-	public WebClientCancellationReporter(BeanFactory beans) {
+	private final Supplier<WebClientCallInterceptor> interceptor;
+
+	public WebClientFilterDecorator(BeanFactory beans) {
 		this.tracker = new MemoizingSupplier<>(() -> beans.getBean(CallTracker.class));
+		this.interceptor = new MemoizingSupplier<>(() -> beans.getBeanProvider(WebClientCallInterceptor.class)
+			.getIfAvailable(WebClientFilterDecorator::noInterceptor));
+	}
+
+	private static WebClientCallInterceptor noInterceptor() {
+		return (request, balancer, _, next) -> balancer.exchange(request, (chosen, _) -> next.exchange(chosen));
 	}
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String name) {
 		if (bean.getClass() == ReactorLoadBalancerExchangeFilterFunction.class) {
+			ExchangeFilterFunction decorated = decorate((ExchangeFilterFunction) bean, false);
 			return new ReactorLoadBalancerExchangeFilterFunction(unusedFactory(), List.of()) {
 
 				@Override
 				public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-					return ((ExchangeFilterFunction) bean).filter(request, reporting(next));
+					return decorated.filter(request, next);
 				}
 
 			};
 		}
 		if (bean.getClass() == RetryableLoadBalancerExchangeFilterFunction.class) {
+			ExchangeFilterFunction decorated = decorate((ExchangeFilterFunction) bean, true);
 			return new RetryableLoadBalancerExchangeFilterFunction((service) -> {
 				throw new UnsupportedOperationException();
 			}, unusedFactory(), List.of()) {
 
 				@Override
 				public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-					return ((ExchangeFilterFunction) bean).filter(request, reporting(next));
+					return decorated.filter(request, next);
 				}
 
 			};
@@ -62,12 +72,19 @@ public final class WebClientCancellationReporter implements BeanPostProcessor {
 		return new LoadBalancerClientFactory(new LoadBalancerClientsProperties());
 	}
 
+	private ExchangeFilterFunction decorate(ExchangeFilterFunction filter, boolean hasRetries) {
+		WebClientCallInterceptor.Balancer balancer = (request, sender) -> filter.filter(request, reporting(sender));
+		return (request, next) -> this.interceptor.get().intercept(request, balancer, hasRetries, next);
+	}
+
 	/** Spring Cloud calls the next filter directly after it has reported the start. */
-	private ExchangeFunction reporting(ExchangeFunction next) {
+	private ExchangeFunction reporting(WebClientCallInterceptor.Sender sender) {
 		return (request) -> {
 			Call call = this.tracker.get().takeStartedCall();
-			Mono<ClientResponse> response = next.exchange(request);
-			return (call != null) ? response.doOnCancel(() -> this.tracker.get().onCancelled(call)) : response;
+			if (call == null) {
+				return sender.send(request, null);
+			}
+			return sender.send(request, call.instance()).doOnCancel(() -> this.tracker.get().onCancelled(call));
 		};
 	}
 
