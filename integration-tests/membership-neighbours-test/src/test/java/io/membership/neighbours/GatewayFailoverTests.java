@@ -20,6 +20,9 @@ import io.membership.spring.boot.autoconfigure.discovery.internal.failover.CallW
 import io.membership.spring.boot.autoconfigure.discovery.internal.failover.FailoverRule;
 import io.membership.spring.boot.autoconfigure.discovery.internal.failover.GatewayFailover;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,11 +41,14 @@ import org.springframework.cloud.gateway.filter.GlobalFilter;
 import org.springframework.cloud.gateway.filter.NettyWriteResponseFilter;
 import org.springframework.cloud.gateway.filter.ReactiveLoadBalancerClientFilter;
 import org.springframework.cloud.gateway.filter.factory.RetryGatewayFilterFactory;
+import org.springframework.cloud.gateway.filter.headers.observation.ObservedRequestHttpHeadersFilter;
+import org.springframework.cloud.gateway.route.Route;
 import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotationAwareOrderComparator;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import org.springframework.mock.web.server.MockServerWebExchange;
@@ -86,6 +92,34 @@ class GatewayFailoverTests {
 		pause("a");
 		assertThat(result).isCompleted();
 		assertThat(this.sentTo).containsExactly("a", "b");
+	}
+
+	@Test
+	void observationOfARepeatedAttemptIsStopped() {
+		List<Observation.Context> stopped = new ArrayList<>();
+		ObservationRegistry observations = ObservationRegistry.create();
+		observations.observationConfig().observationHandler(new ObservationHandler<>() {
+
+			@Override
+			public boolean supportsContext(Observation.Context context) {
+				return true;
+			}
+
+			@Override
+			public void onStop(Observation.Context context) {
+				stopped.add(context);
+			}
+
+		});
+		this.instanceA = (exchange) -> {
+			exchange.getAttributes()
+				.put(ServerWebExchangeUtils.GATEWAY_ROUTE_ATTR,
+						Route.async().id("orders").uri("lb://orders").predicate((_) -> true).build());
+			new ObservedRequestHttpHeadersFilter(observations).filter(new HttpHeaders(), exchange);
+			return Mono.error(new ConnectException());
+		};
+		assertThat(route(MockServerHttpRequest.get("/").build())).isCompleted();
+		assertThat(stopped).map(Observation.Context::getError).singleElement().isInstanceOf(ConnectException.class);
 	}
 
 	@Test

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.discovery.internal.failover;
 import java.net.URI;
 import java.util.Map;
 
+import io.micrometer.observation.Observation;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -39,6 +40,8 @@ public final class GatewayFailover {
 	private static final String RESPONSE = ResponseWatch.class.getName();
 
 	private static final String URL = ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
+
+	private static final String OBSERVATION = ServerWebExchangeUtils.GATEWAY_OBSERVATION_ATTR;
 
 	private static final String RETRY_ITERATION = RetryGatewayFilterFactory.RETRY_ITERATION_KEY;
 
@@ -105,12 +108,20 @@ public final class GatewayFailover {
 			if (!this.rule.tryRepeat(call, ex)) {
 				return Mono.error(ex);
 			}
+			stopObservation(exchange, ex);
 			ServerWebExchangeUtils.reset(exchange);
 			exchange.getAttributes().put(URL, url);
 			// A route's Retry filter then counts the repetition as its own first retry
 			exchange.getAttributes().put(RETRY_ITERATION, 0);
 			return repeating(call, url, exchange, chain);
 		});
+	}
+
+	/** The gateway starts an observation for each attempt, but stops only the last. */
+	private static void stopObservation(ServerWebExchange exchange, Throwable failure) {
+		if (exchange.getAttributes().remove(OBSERVATION) instanceof Observation observation) {
+			observation.error(failure).stop();
+		}
 	}
 
 	private Mono<Void> attempt(ServerWebExchange exchange, GatewayFilterChain chain) {
