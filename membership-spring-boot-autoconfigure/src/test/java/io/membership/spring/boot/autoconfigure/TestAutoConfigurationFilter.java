@@ -39,10 +39,17 @@ public class TestAutoConfigurationFilter implements AutoConfigurationImportFilte
 	public boolean[] match(String[] names, AutoConfigurationMetadata metadata) {
 		boolean[] matches = new boolean[names.length];
 		for (int i = 0; i < names.length; i++) {
-			matches[i] = names[i] == null || !names[i].endsWith("AutoConfiguration")
-					|| this.unneeded.values().stream().flatMap(List::stream).noneMatch(names[i]::contains);
+			matches[i] = names[i] == null || isNeeded(names[i]);
 		}
 		return matches;
+	}
+
+	/**
+	 * An IDE may add the gateway's jar, which Maven leaves out, without its dependencies.
+	 */
+	private boolean isNeeded(String name) {
+		return !name.startsWith("org.springframework.cloud.gateway.") && (!name.endsWith("AutoConfiguration")
+				|| this.unneeded.values().stream().flatMap(List::stream).noneMatch(name::contains));
 	}
 
 }
