@@ -35,9 +35,20 @@ public final class RejectedSenderTracker {
 	 */
 	static final Duration RETENTION = Duration.ofHours(1);
 
+	/**
+	 * How long a member counts as running with another key after its last packet. A node
+	 * that is alone contacts its seeds more often than this.
+	 */
+	static final Duration OTHER_KEY_RETENTION = Duration.ofMinutes(1);
+
+	private static final int MAX_MEMBERS_WITH_OTHER_KEY = 1000;
+
 	private final Supplier<Instant> clock;
 
 	private final Map<MemberUri, Stranger> senders = new BoundedMap<>(MAX_SENDERS);
+
+	/** Kept apart from the senders, so that non-members cannot displace a member. */
+	private final Map<InetSocketAddress, OtherKey> otherKeys = new BoundedMap<>(MAX_MEMBERS_WITH_OTHER_KEY);
 
 	public RejectedSenderTracker(Supplier<Instant> clock) {
 		this.clock = clock;
@@ -46,6 +57,16 @@ public final class RejectedSenderTracker {
 	/** Records a packet that could not be decrypted or decoded. */
 	void recordUnreadable(InetSocketAddress from, DropReason reason) {
 		add(MemberUri.of(from), reason, null);
+	}
+
+	/**
+	 * Records a packet that none of this node's keys decrypts.
+	 * @param members the members that have the packet's source address
+	 */
+	synchronized void recordOtherKey(InetSocketAddress from, List<MemberUri> members) {
+		if (!members.isEmpty()) {
+			this.otherKeys.put(from, new OtherKey(members, this.clock.get()));
+		}
 	}
 
 	/**
@@ -58,6 +79,9 @@ public final class RejectedSenderTracker {
 
 	/** Records a valid packet, which shows that its sender now has the right key. */
 	synchronized void recordValid(InetSocketAddress from) {
+		if (!this.otherKeys.isEmpty()) {
+			this.otherKeys.remove(from);
+		}
 		if (!this.senders.isEmpty()) {
 			forget(MemberUri.of(from), (sender) -> sender.reason() != DropReason.OTHER_CLUSTER);
 		}
@@ -68,7 +92,7 @@ public final class RejectedSenderTracker {
 	 * contain the member under its URI or under its IP address, so both are checked.
 	 */
 	public synchronized void recordAlive(MemberUri member, Function<MemberUri, @Nullable InetSocketAddress> addresses) {
-		if (!this.senders.isEmpty()) {
+		if (!this.senders.isEmpty() || !this.otherKeys.isEmpty()) {
 			forget(member, (sender) -> true);
 			InetSocketAddress address = addresses.apply(member);
 			if (address != null) {
@@ -108,6 +132,17 @@ public final class RejectedSenderTracker {
 		List<Stranger> all = new ArrayList<>(this.senders.values());
 		Collections.reverse(all);
 		return List.copyOf(all);
+	}
+
+	/** Returns the members from whose addresses packets with another key are arriving. */
+	public synchronized List<MemberUri> membersWithOtherKey() {
+		Instant cutoff = this.clock.get().minus(OTHER_KEY_RETENTION);
+		this.otherKeys.values().removeIf((sender) -> sender.lastHeard().isBefore(cutoff));
+		return this.otherKeys.values().stream().flatMap((sender) -> sender.members().stream()).toList();
+	}
+
+	private record OtherKey(List<MemberUri> members, Instant lastHeard) {
+
 	}
 
 }

@@ -3,8 +3,10 @@ package io.membership.spring.boot.autoconfigure.internal.node;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
+import io.membership.InvalidPayloadException;
 import io.membership.Membership;
 import io.membership.node.MembershipFacade;
+import io.membership.spring.boot.autoconfigure.internal.DeclinedWorkEntry;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.WorkDecliner;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
@@ -82,6 +84,18 @@ public final class WorkSwitch implements WorkDecliner {
 		MembershipFacade engine = this.node;
 		if (engine != null) {
 			engine.setDeclineWork(this.declinesWork);
+			publish(engine);
+		}
+	}
+
+	/** The entry is only for display, so full metadata must not prevent the change. */
+	private void publish(Membership engine) {
+		try {
+			DeclinedWorkEntry.publish(engine, this.declinesWork);
+		}
+		catch (InvalidPayloadException ex) {
+			logger.info("The member list does not show that this instance declines work, because its metadata is full: {}",
+					ex.getMessage());
 		}
 	}
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import io.membership.Member;
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.support.MemberStatuses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,20 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	}
 
 	/**
+	 * Returns whether a member takes calls: the name of its {@link ServiceState}, or
+	 * {@code DOWN} if only its health group keeps calls away. Returns {@code null} if the
+	 * member has no service or no port, or is not running, because its last state is then
+	 * outdated.
+	 */
+	public static @Nullable String availabilityOf(Member member) {
+		ServiceDescription description = MemberStatuses.isAliveOrSuspect(member) ? of(member) : null;
+		if (description == null || !description.hasAnyPort()) {
+			return null;
+		}
+		return (description.state == ServiceState.UP && HealthEntry.isDown(member)) ? "DOWN" : description.state.name();
+	}
+
+	/**
 	 * Returns the raw zone field of a member's description. Neither the field nor the
 	 * rest of the description is validated.
 	 */
@@ -109,7 +124,12 @@ public record ServiceDescription(String service, @Nullable String host, @Nullabl
 	 * Returns whether the service accepts traffic on its regular port or its gRPC port.
 	 */
 	public boolean isCallableByAnyProtocol() {
-		return isCallable() || (this.state == ServiceState.UP && this.metadata.containsKey(GRPC_PORT_KEY));
+		return hasAnyPort() && this.state == ServiceState.UP;
+	}
+
+	/** Returns whether the service has a regular port or a gRPC port. */
+	public boolean hasAnyPort() {
+		return this.port != null || this.metadata.containsKey(GRPC_PORT_KEY);
 	}
 
 	/** Returns the location of the application that runs on the given member. */
