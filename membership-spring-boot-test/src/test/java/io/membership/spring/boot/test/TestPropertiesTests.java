@@ -1,5 +1,6 @@
 package io.membership.spring.boot.test;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,8 @@ import java.util.Objects;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.Membership;
+import io.membership.net.Loopback;
+import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipConnectionDetails;
 import io.membership.spring.boot.autoconfigure.MembershipEncryptionProperties;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
@@ -56,6 +59,13 @@ class TestPropertiesTests {
 			InetSocketAddress bound = Objects.requireNonNull(membership.state().boundAddress());
 			assertThat(this.port).isEqualTo(bound.getPort()).isNotZero().isNotEqualTo(3399);
 			assertThat(bound.getAddress().isLoopbackAddress()).isTrue();
+		}
+
+		@Test
+		void advertisesLoopbackSoThatItNeedsNoNetwork(@Autowired Membership membership,
+				@Autowired Environment environment) {
+			assertThat(environment.getProperty("membership.address")).isEqualTo(Loopback.host(Platform.REAL));
+			assertThat(InetAddress.ofLiteral(membership.myself().uri().host()).isLoopbackAddress()).isTrue();
 		}
 
 		@Test

@@ -1,5 +1,10 @@
 package io.membership.spring.boot.autoconfigure.discovery;
 
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.node.listeners.CoalescingCallbackQueue;
@@ -7,6 +12,8 @@ import io.membership.spring.boot.autoconfigure.MembershipAutoConfiguration;
 import io.membership.spring.boot.autoconfigure.MembershipProperties;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.DiscoveryHeartbeatEventPublisher;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.DoubtfulInstances;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceAvailabilityMetrics;
+import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceAvailabilityMonitor;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceChangeListener;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndex;
 import io.membership.spring.boot.autoconfigure.discovery.internal.index.ServiceIndexUpdater;
@@ -20,7 +27,6 @@ import io.membership.spring.boot.autoconfigure.internal.FinalActions;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.node.BootstrapMemberLookup;
 import io.membership.spring.boot.autoconfigure.internal.property.ConditionalOnMembershipBooleanProperty;
-import java.util.function.Consumer;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -38,6 +44,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.Environment;
@@ -102,6 +109,19 @@ public final class MembershipDiscoveryAutoConfiguration {
 		return updater;
 	}
 
+	/** A simulation gets no delayed warning, which would appear in a later test. */
+	@Bean("membership.serviceAvailabilityMonitor")
+	@ConditionalOnMissingBean
+	ServiceAvailabilityMonitor membershipServiceAvailabilityMonitor(Membership membership,
+			MembershipProperties properties, AbstractApplicationContext context, DelayedTaskScheduler timer,
+			ObjectProvider<Platform> platform) {
+		Function<Duration, Executor> delayedExecutors = isReal(platform) ? timer.delayedExecutors("membership-services")
+				: (_) -> (_) -> {
+				};
+		return new ServiceAvailabilityMonitor(membership, context::isClosed, delayedExecutors,
+				properties.getLifecycle().getPhase());
+	}
+
 	/**
 	 * The bean exists without Spring Boot's health module too, so that startup fails
 	 * then.
@@ -129,6 +149,18 @@ public final class MembershipDiscoveryAutoConfiguration {
 			ContextHierarchyEventPublisher.countFailure(context);
 			failureLog.accept(failure);
 		}), queue);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
+	static class MetricsConfiguration {
+
+		@Bean("membership.serviceAvailabilityMetrics")
+		@ConditionalOnMissingBean
+		ServiceAvailabilityMetrics membershipServiceAvailabilityMetrics(ServiceAvailabilityMonitor monitor) {
+			return new ServiceAvailabilityMetrics(monitor);
+		}
+
 	}
 
 	/** Matches if a health group is named. An empty value names none. */

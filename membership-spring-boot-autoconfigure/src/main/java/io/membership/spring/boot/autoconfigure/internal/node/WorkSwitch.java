@@ -94,7 +94,8 @@ public final class WorkSwitch implements WorkDecliner {
 			DeclinedWorkEntry.publish(engine, this.declinesWork);
 		}
 		catch (InvalidPayloadException ex) {
-			logger.info("The member list does not show that this instance declines work, because its metadata is full: {}",
+			logger.info(
+					"The member list does not show that this instance declines work, because its metadata is full: {}",
 					ex.getMessage());
 		}
 	}
