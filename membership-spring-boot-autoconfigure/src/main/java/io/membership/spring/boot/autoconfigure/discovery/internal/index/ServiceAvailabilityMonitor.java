@@ -129,7 +129,8 @@ public final class ServiceAvailabilityMonitor extends BeforeOrAfterNodeLifecycle
 	private synchronized void update(Set<MemberUri> uris) {
 		Set<Service> changed = new HashSet<>();
 		for (MemberUri uri : uris) {
-			Instance current = this.membership.member(uri).map(this::instanceOf).orElse(null);
+			Member member = this.membership.member(uri).orElse(null);
+			Instance current = (member != null) ? instanceOf(member) : null;
 			Instance previous = (current != null) ? this.instances.put(uri, current) : this.instances.remove(uri);
 			// Adding first keeps a gauge from showing 0 while an instance is only updated
 			if (current != null) {
