@@ -2,8 +2,9 @@
 CREATE TABLE IF NOT EXISTS product (
 	name VARCHAR(40) PRIMARY KEY,
 	price INT NOT NULL CHECK (price >= 0),
-	stock INT NOT NULL
+	stock INT NOT NULL,
+	version BIGINT NOT NULL
 );
 
-INSERT INTO product SELECT 'tea', 450, 10 WHERE NOT EXISTS (SELECT 1 FROM product WHERE name = 'tea');
-INSERT INTO product SELECT 'coffee', 900, 10 WHERE NOT EXISTS (SELECT 1 FROM product WHERE name = 'coffee');
+INSERT INTO product SELECT 'tea', 450, 10, 1 WHERE NOT EXISTS (SELECT 1 FROM product WHERE name = 'tea');
+INSERT INTO product SELECT 'coffee', 900, 10, 1 WHERE NOT EXISTS (SELECT 1 FROM product WHERE name = 'coffee');

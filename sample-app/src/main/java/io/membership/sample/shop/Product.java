@@ -10,7 +10,4 @@ package io.membership.sample.shop;
  */
 public record Product(String name, int price, int stock, String servedBy) {
 
-	/** The topic on which inventory instances publish changed products. */
-	public static final String UPDATES_TOPIC = "product-updates";
-
 }

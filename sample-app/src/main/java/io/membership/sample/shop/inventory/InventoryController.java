@@ -1,12 +1,10 @@
 package io.membership.sample.shop.inventory;
 
+import java.util.List;
+
 import io.membership.Membership;
-import io.membership.MessageException;
 import io.membership.sample.shop.Product;
-import io.membership.spring.boot.messages.ClusterMessages;
-import io.membership.spring.boot.messages.ClusterTopic;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.membership.sample.shop.ProductUpdate;
 
 import org.springframework.context.annotation.Profile;
 import org.springframework.dao.DataIntegrityViolationException;
@@ -29,21 +27,24 @@ import org.springframework.web.server.ResponseStatusException;
 @Profile("inventory")
 class InventoryController {
 
-	private static final Logger logger = LoggerFactory.getLogger(InventoryController.class);
-
 	private final Prices prices;
 
 	private final Stock stock;
 
 	private final Membership membership;
 
-	private final ClusterTopic<Product> updates;
+	private final ProductUpdates updates;
 
-	InventoryController(Prices prices, Stock stock, Membership membership, ClusterMessages messages) {
+	InventoryController(Prices prices, Stock stock, Membership membership, ProductUpdates updates) {
 		this.prices = prices;
 		this.stock = stock;
 		this.membership = membership;
-		this.updates = messages.topic(Product.UPDATES_TOPIC, Product.class);
+		this.updates = updates;
+	}
+
+	@GetMapping("/products")
+	List<ProductUpdate> products() {
+		return this.updates.latest();
 	}
 
 	@GetMapping("/products/{name}")
@@ -55,7 +56,8 @@ class InventoryController {
 	@PutMapping("/products/{name}")
 	Product changePrice(@PathVariable String name, @RequestParam int price) {
 		this.prices.change(name, price);
-		return publish(product(name));
+		this.updates.publish(name);
+		return product(name);
 	}
 
 	@PostMapping("/products/{name}/sales")
@@ -65,18 +67,7 @@ class InventoryController {
 		if (!sold) {
 			throw new ResponseStatusException(HttpStatus.CONFLICT, name + " is sold out");
 		}
-		return publish(product);
-	}
-
-	/** Pushes a change to the browsers that are connected to any storefront. */
-	private Product publish(Product product) {
-		try {
-			this.updates.publish(product);
-		}
-		catch (MessageException ex) {
-			// The change is already saved, so the request must not fail
-			logger.warn("Browsers were not notified of a change: product={} reason={}", product.name(), ex.reason());
-		}
+		this.updates.publish(name);
 		return product;
 	}
 

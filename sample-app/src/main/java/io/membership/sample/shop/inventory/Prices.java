@@ -27,7 +27,9 @@ class Prices {
 
 	@CacheEvict(cacheNames = "prices", key = "#name")
 	void change(String name, int price) {
-		this.jdbc.sql("UPDATE product SET price = ? WHERE name = ?").params(price, name).update();
+		this.jdbc.sql("UPDATE product SET price = ?, version = version + 1 WHERE name = ?")
+			.params(price, name)
+			.update();
 	}
 
 }

@@ -21,8 +21,11 @@ class Stock {
 
 	private final JdbcClient jdbc;
 
-	Stock(JdbcClient jdbc) {
+	private final ProductUpdates updates;
+
+	Stock(JdbcClient jdbc, ProductUpdates updates) {
 		this.jdbc = jdbc;
+		this.updates = updates;
 	}
 
 	int count(String name) {
@@ -30,7 +33,7 @@ class Stock {
 	}
 
 	boolean takeOne(String name) {
-		return this.jdbc.sql("UPDATE product SET stock = stock - 1 WHERE name = ? AND stock > 0")
+		return this.jdbc.sql("UPDATE product SET stock = stock - 1, version = version + 1 WHERE name = ? AND stock > 0")
 			.param(name)
 			.update() > 0;
 	}
@@ -39,7 +42,10 @@ class Stock {
 	@Exclusive("restock")
 	@Transactional
 	void restock() {
-		int products = this.jdbc.sql("UPDATE product SET stock = stock + 1 WHERE stock < 100").update();
+		int products = this.jdbc.sql("UPDATE product SET stock = stock + 1, version = version + 1 WHERE stock < 100")
+			.update();
+		// Publishing the unchanged products too replaces any update that was lost
+		this.updates.publishAll();
 		logger.info("Restocked {} products", products);
 	}
 

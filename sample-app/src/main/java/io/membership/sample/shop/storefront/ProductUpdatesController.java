@@ -1,6 +1,6 @@
 package io.membership.sample.shop.storefront;
 
-import io.membership.sample.shop.Product;
+import io.membership.sample.shop.ProductUpdate;
 import io.membership.spring.boot.messages.ClusterMessages;
 import io.membership.spring.boot.messages.ClusterTopic;
 
@@ -16,10 +16,14 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 @Profile("!inventory")
 class ProductUpdatesController {
 
-	private final ClusterTopic<Product> updates;
+	private final ClusterTopic<ProductUpdate> updates;
 
 	ProductUpdatesController(ClusterMessages messages) {
-		this.updates = messages.topic(Product.UPDATES_TOPIC, Product.class);
+		this.updates = messages.topic(ProductUpdate.TOPIC, ProductUpdate.class);
+		// Stay subscribed, or the first browser would miss updates until the inventory
+		// instances learn of its subscription
+		this.updates.subscribe((_, _) -> {
+		});
 	}
 
 	@GetMapping("/product-updates")

@@ -2,6 +2,7 @@ package io.membership.sample.shop.storefront;
 
 import io.membership.sample.shop.OrderPlaced;
 import io.membership.sample.shop.Product;
+import io.membership.sample.shop.ProductUpdate;
 
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ApplicationEventPublisher;
@@ -31,6 +32,11 @@ class StorefrontController {
 	StorefrontController(@LoadBalanced RestClient.Builder builder, ApplicationEventPublisher events) {
 		this.inventory = builder.baseUrl("http://inventory").build();
 		this.events = events;
+	}
+
+	@GetMapping("/products")
+	ProductUpdate[] products() {
+		return this.inventory.get().uri("/products").retrieve().requiredBody(ProductUpdate[].class);
 	}
 
 	@GetMapping("/products/{name}")
