@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.membership.spring.boot.autoconfigure.exclusive.internal.job.LocalLockState;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.ClusterFailoverHints;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.lease.LeaseSession;
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot;
@@ -33,21 +34,31 @@ public final class LockStatusReporter {
 	/** The locks that this process holds only during a run. */
 	private final Set<String> perRunLocks;
 
+	private final boolean declinesWork;
+
 	LockStatusReporter(LeaseSession ownSession, ClusterFailoverHints hints, LeaseElection election,
-			Set<String> perRunLocks) {
+			Set<String> perRunLocks, boolean declinesWork) {
 		this.ownSession = ownSession;
 		this.hints = hints;
 		this.election = election;
 		this.snapshot = ownSession.snapshot();
 		this.perRunLocks = perRunLocks;
+		this.declinesWork = declinesWork;
 	}
 
 	/**
-	 * Describes the given locks of this process, and all locks that other processes hold.
+	 * Describes the given locks, and all locks that a process holds or is a candidate
+	 * for.
 	 */
 	public List<WorkStatus> describe(Set<String> names, Function<String, List<JobStatus>> jobs) {
-		return Stream.concat(names.stream(),
-				this.snapshot.locks().keySet().stream().filter((lockName) -> this.snapshot.holder(lockName) != null))
+		Stream<String> held = this.snapshot.locks()
+			.keySet()
+			.stream()
+			.filter((lockName) -> this.snapshot.holder(lockName) != null);
+		Stream<String> offered = this.snapshot.openSessions()
+			.flatMap((session) -> session.profile().offeredLocks().stream())
+			.filter(LocalLockState::isValidName);
+		return Stream.concat(names.stream(), Stream.concat(held, offered))
 			.distinct()
 			.sorted()
 			.map((lockName) -> status(lockName, jobs.apply(lockName)))
@@ -90,8 +101,9 @@ public final class LockStatusReporter {
 		}
 		if (!this.election.isBlockedByCommit(lockName)
 				&& candidates.stream().allMatch((session) -> isHolder(session, holder))) {
-			return (holder != null) ? "no other instance is a candidate for the lock"
-					: "no instance is a candidate for the lock";
+			return ((holder != null) ? "no other instance is a candidate for the lock"
+					: "no instance is a candidate for the lock")
+					+ (this.declinesWork ? ", and this instance declines work" : "");
 		}
 		if (holder == null) {
 			return this.election.isBlockedByCommit(lockName) ? "a former holder is paused in a commit"

@@ -482,7 +482,7 @@ class LeaseElectionTests {
 		}
 
 		WorkStatus status() {
-			return new LockStatusReporter(this.session, this.hints, this.election, Set.of())
+			return new LockStatusReporter(this.session, this.hints, this.election, Set.of(), false)
 				.describe(Set.of(LOCK), (name) -> List.of())
 				.get(0);
 		}

@@ -2,6 +2,9 @@ package io.membership.spring.boot.autoconfigure.exclusive.internal.lease;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 
@@ -37,7 +40,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockConstruction;
 
 /** Tests how a {@link LeaseSession} keeps its snapshot and reports failures. */
@@ -203,6 +208,37 @@ class LeaseSessionTests {
 			slow.latency().record(1000);
 			slow.expectRenewal();
 			then(timers.constructed().get(0)).should().schedule(eq(Duration.ofMillis(5500)), any());
+		}
+	}
+
+	@Test
+	void tablesAreOutdatedSinceTheirLastReadUntilAHeartbeatSucceeds(CapturedOutput output) {
+		Instant read = Instant.ofEpochMilli(this.session.snapshot().now());
+		this.database.advance(3000);
+		this.session.onHeartbeatFailed(new SQLException("broken", "08006"));
+		assertThat(this.session.outdatedSince()).isEqualTo(read);
+		assertThat(output).contains("outdatedSince=" + read);
+		this.session.onHeartbeatSucceeded();
+		assertThat(this.session.outdatedSince()).isNull();
+	}
+
+	@Test
+	void hangingRenewalIsLoggedBeforeItFails(CapturedOutput output) {
+		try (MockedConstruction<ResilientExecutor> timers = mockConstruction(ResilientExecutor.class)) {
+			LeaseSession hanging = newSession();
+			ResilientExecutor timer = timers.constructed().get(0);
+			Deque<Runnable> tasks = new ArrayDeque<>();
+			given(timer.schedule(any(), any())).willAnswer((call) -> {
+				tasks.add(call.getArgument(1));
+				return mock(ResilientExecutor.Task.class);
+			});
+			hanging.expectRenewal();
+			tasks.remove().run();
+			assertThat(output).doesNotContain("cannot run exclusive jobs");
+			tasks.remove().run();
+			assertThat(output).contains("The database is not responding (outdatedSince=");
+			hanging.onHeartbeatSucceeded();
+			assertThat(output).contains("The database is available again");
 		}
 	}
 
