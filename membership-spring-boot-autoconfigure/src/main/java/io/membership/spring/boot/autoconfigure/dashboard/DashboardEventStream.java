@@ -24,6 +24,7 @@ import io.membership.MembershipEvent;
 import io.membership.MembershipListener;
 import io.membership.concurrent.ResilientExecutor;
 import io.membership.concurrent.Threads;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.history.MembershipChange;
 import io.membership.spring.boot.history.MembershipHistory;
 import io.membership.support.LogThrottle;
@@ -57,9 +58,9 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	private static final Duration BATCH_WINDOW = Duration.ofMillis(100);
 
 	/**
-	 * How often this class polls each member's round-trip time and
-	 * {@linkplain Member#via() indirect prober}. Polling is needed because no membership
-	 * event reports changes to these values.
+	 * How often this class polls each member's round-trip time, {@linkplain Member#via()
+	 * indirect prober} and whether it has another key. Polling is needed because no
+	 * membership event reports changes to these values.
 	 */
 	private static final Duration REACHABILITY_POLL_INTERVAL = Duration.ofSeconds(5);
 
@@ -226,7 +227,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	/** Returns the full current state as JSON. */
 	String state() {
 		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(),
-				this.membership.members().values(), null, this.history.changes(), NodeDiagnostics.of(this.membership));
+				this.membership.members().values(), NodeState.membersWithOtherKey(this.membership), null,
+				this.history.changes(), NodeDiagnostics.of(this.membership));
 	}
 
 	// Publishing
@@ -264,8 +266,8 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 		if (!changes.isEmpty()) {
 			this.lastChangeId = changes.get(changes.size() - 1).id();
 		}
-		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(), members, removed,
-				changes, changedDiagnostics);
+		return this.serializer.serialize(this.membership.myself().uri(), this.clock.instant(), members,
+				NodeState.membersWithOtherKey(this.membership), removed, changes, changedDiagnostics);
 	}
 
 	/**
@@ -284,10 +286,11 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 			return;
 		}
 		Map<MemberUri, Member> members = this.membership.members();
+		Set<MemberUri> withOtherKey = NodeState.membersWithOtherKey(this.membership);
 		synchronized (this.monitor) {
 			this.reachability.keySet().retainAll(members.keySet());
 			members.forEach((uri, member) -> {
-				Reachability now = new Reachability(member.roundTripTime(), member.via());
+				Reachability now = new Reachability(member.roundTripTime(), member.via(), withOtherKey.contains(uri));
 				if (!now.equals(Objects.requireNonNullElse(this.reachability.put(uri, now), Reachability.NONE))) {
 					this.changedMembers.add(uri);
 				}
@@ -382,12 +385,12 @@ final class DashboardEventStream implements MembershipListener, SmartLifecycle {
 	}
 
 	/**
-	 * A member's round-trip time and, if the member is only indirectly reachable, the
-	 * member that relays the probes.
+	 * A member's round-trip time, the member that relays its probes if any, and whether
+	 * it has another key.
 	 */
-	private record Reachability(@Nullable Duration roundTripTime, @Nullable MemberUri via) {
+	private record Reachability(@Nullable Duration roundTripTime, @Nullable MemberUri via, boolean hasOtherKey) {
 
-		static final Reachability NONE = new Reachability(null, null);
+		static final Reachability NONE = new Reachability(null, null, false);
 
 	}
 

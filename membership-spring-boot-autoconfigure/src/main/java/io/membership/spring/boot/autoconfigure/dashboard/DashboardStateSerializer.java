@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.Evidence;
@@ -18,20 +19,23 @@ import io.membership.MembershipEvent;
 import io.membership.Ownership;
 import io.membership.Stranger;
 import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
+import io.membership.spring.boot.autoconfigure.internal.DeclinedWorkEntry;
 import io.membership.spring.boot.autoconfigure.internal.LibraryBuild;
 import io.membership.spring.boot.history.MembershipChange;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes members and status changes to the JSON that the dashboard reads. Of a
- * member's payload, only the zone and the service description are exposed. Thread-safe.
+ * member's payload, only the zone, the service description and whether it declines work
+ * are exposed. Thread-safe.
  */
 final class DashboardStateSerializer {
 
 	/**
-	 * Text that members supply is truncated to this length, so that it fits on one line.
+	 * Text that members supply is truncated to this length, which is enough for any host
+	 * name.
 	 */
-	private static final int MAX_TEXT_LENGTH = 64;
+	private static final int MAX_TEXT_LENGTH = 256;
 
 	private final String clusterName;
 
@@ -58,18 +62,20 @@ final class DashboardStateSerializer {
 
 	/**
 	 * Serializes the full state or an incremental update.
+	 * @param withOtherKey the members that run with a key that this node lacks
 	 * @param removed the removed members, or {@code null} for the full state
 	 * @param diagnostics this node's diagnostics, or {@code null} if they are unchanged
 	 */
-	String serialize(MemberUri self, Instant now, Collection<Member> members, @Nullable List<MemberUri> removed,
-			List<MembershipChange> changes, @Nullable NodeDiagnostics diagnostics) {
+	String serialize(MemberUri self, Instant now, Collection<Member> members, Set<MemberUri> withOtherKey,
+			@Nullable List<MemberUri> removed, List<MembershipChange> changes, @Nullable NodeDiagnostics diagnostics) {
 		JsonObject json = new JsonObject().with("self", self).with("now", now.toEpochMilli());
 		if (removed == null) {
 			json.with("clusterName", this.clusterName)
 				.with("version", LibraryBuild.VERSION)
 				.with("commit", LibraryBuild.COMMIT);
 		}
-		json.with("members", members.stream().map(this::describe).toList());
+		json.with("members",
+				members.stream().map((member) -> describe(member, withOtherKey.contains(member.uri()))).toList());
 		if (removed != null) {
 			json.with("removed", removed);
 		}
@@ -80,7 +86,7 @@ final class DashboardStateSerializer {
 		return json.toAscii();
 	}
 
-	private JsonObject describe(Member member) {
+	private JsonObject describe(Member member, boolean hasOtherKey) {
 		Instant since = this.statusSince.get(member.uri());
 		JsonObject json = new JsonObject().with("uri", member.uri())
 			.with("status", member.status().displayName())
@@ -92,6 +98,12 @@ final class DashboardStateSerializer {
 		if (member.payload().containsKey(Ownership.PAYLOAD_KEY)) {
 			json.with("offersJobs", true);
 		}
+		if (DeclinedWorkEntry.declinesWork(member)) {
+			json.with("declinesWork", true);
+		}
+		if (hasOtherKey) {
+			json.with("otherKey", true);
+		}
 		ServiceDescription service = ServiceDescription.of(member);
 		if (service == null) {
 			return json;
@@ -99,6 +111,7 @@ final class DashboardStateSerializer {
 		Instant started = ServiceDescription.startTimeOf(member);
 		return json.with("service", truncate(service.service()))
 			.with("version", (service.version() != null) ? truncate(service.version()) : null)
+			.with("availability", ServiceDescription.availabilityOf(member))
 			.with("started", (started != null) ? started.toEpochMilli() : null)
 			.with("application", url(service.application(member.uri()).link()))
 			.with("actuator", url(service.actuator(member.uri()).link()));
