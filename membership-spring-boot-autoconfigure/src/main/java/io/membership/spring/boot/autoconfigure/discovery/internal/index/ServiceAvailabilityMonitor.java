@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 import io.membership.Member;
+import io.membership.MemberStatus;
 import io.membership.MemberStatusChangedEvent;
 import io.membership.MemberUri;
 import io.membership.Membership;
@@ -156,7 +157,8 @@ public final class ServiceAvailabilityMonitor extends BeforeOrAfterNodeLifecycle
 			return null;
 		}
 		return new Instance(this.services.computeIfAbsent(description.service().toLowerCase(Locale.ROOT), Service::new),
-				ServiceState.UP.name().equals(ServiceDescription.availabilityOf(member)));
+				ServiceState.UP.name().equals(ServiceDescription.availabilityOf(member)),
+				member.status() == MemberStatus.LEFT);
 	}
 
 	private void report(Service service) {
@@ -184,7 +186,10 @@ public final class ServiceAvailabilityMonitor extends BeforeOrAfterNodeLifecycle
 		long transition = service.transitions;
 		if (!service.wasAvailable) {
 			logger.info("A service has lost its last instance that takes calls: service={}", service.name);
-			runLater(WARNING_DELAY, service, () -> service.transitions == transition && !this.isClosing.getAsBoolean(),
+			// A service whose instances have all left was stopped on purpose
+			runLater(WARNING_DELAY, service,
+					() -> service.transitions == transition && service.left < service.members
+							&& !this.isClosing.getAsBoolean(),
 					() -> logger.warn("A service has had no instance that takes calls for {} s: service={}. {}",
 							WARNING_DELAY.toSeconds(), service.name,
 							Manual.see("discovery.md#see-which-instances-take-calls")));
@@ -224,10 +229,11 @@ public final class ServiceAvailabilityMonitor extends BeforeOrAfterNodeLifecycle
 
 	}
 
-	private record Instance(Service service, boolean takesCalls) {
+	private record Instance(Service service, boolean takesCalls, boolean hasLeft) {
 
 		Service count(int change) {
 			this.service.members += change;
+			this.service.left += this.hasLeft ? change : 0;
 			this.service.available.addAndGet(this.takesCalls ? change : 0);
 			return this.service;
 		}
@@ -242,6 +248,8 @@ public final class ServiceAvailabilityMonitor extends BeforeOrAfterNodeLifecycle
 
 		/** The number of the service's members, including dead and left ones. */
 		private int members;
+
+		private int left;
 
 		private boolean isObserved;
 

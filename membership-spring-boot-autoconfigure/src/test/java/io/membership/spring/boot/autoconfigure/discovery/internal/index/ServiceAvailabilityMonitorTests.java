@@ -89,6 +89,14 @@ class ServiceAvailabilityMonitorTests {
 	}
 
 	@Test
+	void serviceWhoseInstancesHaveAllLeftCausesNoWarning(CapturedOutput output) {
+		change("a:1", MemberStatus.ALIVE, UP);
+		change("a:1", MemberStatus.LEFT, UP);
+		fire(ServiceAvailabilityMonitor.WARNING_DELAY);
+		assertThat(output).containsOnlyOnce(LOST).doesNotContain(WARNING);
+	}
+
+	@Test
 	void startupAndRollingDeploymentAndSuspicionAreQuiet(CapturedOutput output) {
 		change("self:1", MemberStatus.ALIVE, NOT_READY);
 		fire(ServiceAvailabilityMonitor.WARNING_DELAY);
