@@ -29,7 +29,7 @@ final class EventOrderLedger {
 		this.countsFrom = startedAt.plus(START_MARGIN);
 	}
 
-	/** Allows for a time in which clocks stood still, and events did not age. */
+	/** Allows for a time in which clocks were stopped, and events did not age. */
 	void extendStartMargin(Duration length) {
 		this.countsFrom = this.countsFrom.plus(length);
 	}

@@ -70,7 +70,7 @@ class SafeRetriesConfigurationTests {
 	void withheldRetriesAreCountedForEachService() {
 		this.runner.run((context) -> {
 			MeterRegistry meters = new SimpleMeterRegistry();
-			context.getBean(MeterBinder.class).bindTo(meters);
+			context.getBeanProvider(MeterBinder.class).forEach((binder) -> binder.bindTo(meters));
 			context.getBean(RetryRule.class).beginCall("ORDERS").countWithheldRetry();
 			assertThat(
 					meters.get("membership.loadbalancer.retries.withheld").tag("service", "orders").counter().count())
