@@ -43,6 +43,7 @@ final class MembershipEventCluster implements EventCluster {
 			context.refresh();
 		}
 		while (node.members().size() < this.contexts.size()) {
+			// A benchmark runs in real time, so it polls for the join
 			Thread.sleep(50);
 		}
 	}
