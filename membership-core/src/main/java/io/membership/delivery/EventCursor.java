@@ -19,7 +19,7 @@ final class EventCursor {
 	private static final long UNKNOWN = -1;
 
 	/** Gossip may drop an event from this long after the start as one from before it. */
-	private static final long START_MARGIN = TimeUnit.MILLISECONDS.toNanos(1200);
+	static final long START_MARGIN = TimeUnit.MILLISECONDS.toNanos(1200);
 
 	/** The time without progress after which the origin is asked, and asked again. */
 	private static final long ASK_DELAY = TimeUnit.SECONDS.toNanos(1);

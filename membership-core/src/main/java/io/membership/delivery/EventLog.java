@@ -23,6 +23,8 @@ final class EventLog implements LogSender.Source {
 
 	private static final Logger logger = LoggerFactory.getLogger(EventLog.class);
 
+	private final MemberUri origin;
+
 	private final long series;
 
 	private final NumberedLog<Entry> entries = new NumberedLog<>();
@@ -38,8 +40,13 @@ final class EventLog implements LogSender.Source {
 	/** The time of the latest event that is no longer kept. */
 	private long droppedMillis;
 
-	EventLog(long series) {
+	EventLog(MemberUri origin, long series) {
+		this.origin = origin;
 		this.series = series;
+	}
+
+	MemberUri origin() {
+		return this.origin;
 	}
 
 	long series() {
@@ -131,7 +138,7 @@ final class EventLog implements LogSender.Source {
 
 	@Override
 	public byte[] positionRequest() {
-		return EventBatch.encodePositionRequest(this.series);
+		return EventBatch.encodePositionRequest(this.origin, this.series);
 	}
 
 	@Override
@@ -145,8 +152,8 @@ final class EventLog implements LogSender.Source {
 			bytes += EventBatch.ENTRY_HEADER_BYTES + sent.getLast().content.bytes();
 		}
 		long startMillis = (start > dropped()) ? get(start).millis : this.droppedMillis;
-		return EventBatch.encode(this.series, start, (start > 0) ? now - startMillis : 0, now - this.firstMillis, sent,
-				now);
+		return EventBatch.encode(this.origin, this.series, start, (start > 0) ? now - startMillis : 0,
+				now - this.firstMillis, sent, now);
 	}
 
 	@Override

@@ -71,8 +71,8 @@ public final class OrderedEvents implements EventBroadcaster.Listener {
 	}
 
 	@Override
-	public void onEvent(Publication publication, Duration age) {
-		inbox().onGossip(publication, age);
+	public void onEvent(Publication publication, Duration age, boolean isForwarded) {
+		inbox().onGossip(publication, age, isForwarded);
 	}
 
 	@Override

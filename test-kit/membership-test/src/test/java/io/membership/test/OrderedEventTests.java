@@ -157,6 +157,19 @@ class OrderedEventTests {
 		assertPublisherBecomesIdle();
 	}
 
+	/** The publisher's connection has its former URI for up to a second. */
+	@Test
+	void burstRightAfterAChangeOfTheAddressArrivesOnce() {
+		Membership receiver = start(MembershipTransport.AUTO);
+		start(MembershipTransport.UDP);
+		publish(200);
+		this.cluster.run(5);
+		this.publisher.reinit("h0", 3302);
+		publish(200);
+		this.cluster.run(10);
+		assertHasAll(receiver);
+	}
+
 	@Test
 	void returningMemberWithBlockedTcpCausesNoEndlessRequests() {
 		start(MembershipTransport.AUTO);
@@ -226,6 +239,25 @@ class OrderedEventTests {
 		this.cluster.run(40);
 		assertThat(numbers(newcomer)).containsExactly(501L);
 		assertThat(this.missed.get(newcomer)).hasValue(0);
+	}
+
+	/** The forwarder adds its whole pause to the age of the second event. */
+	@Test
+	void newMemberAwaitsAnEventThatSeemsOlderBecauseItsForwarderWasPaused() {
+		Membership forwarder = start(MembershipTransport.UDP);
+		Membership newcomer = start(MembershipTransport.UDP);
+		isolate(newcomer);
+		publish(1);
+		this.cluster.network().run(Duration.ofMillis(20));
+		this.cluster.host(forwarder).freeze();
+		this.cluster.network().run(Duration.ofMillis(2400));
+		publish(1);
+		this.cluster.network().run(Duration.ofMillis(20));
+		this.cluster.network().heal();
+		this.cluster.network().cut(this.cluster.host(this.publisher), this.cluster.host(newcomer));
+		this.cluster.host(forwarder).thaw();
+		this.cluster.run(10);
+		assertHasAll(newcomer);
 	}
 
 	@ParameterizedTest

@@ -1,0 +1,27 @@
+package io.membership.delivery;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * When a received event was published, in nanoseconds since this node's start.
+ *
+ * @param stated the time that follows from the event's age
+ * @param latest the latest time that is possible. A member that forwards an event after a
+ * pause or a step of its clock overstates the age.
+ */
+record PublicationTime(long stated, long latest) {
+
+	static PublicationTime exactly(long nanos) {
+		return new PublicationTime(nanos, nanos);
+	}
+
+	/**
+	 * Returns when an earlier event was published. The result precedes the start only if
+	 * that is certain, because such an event is skipped without a report.
+	 */
+	long minus(long intervalMillis) {
+		long interval = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+		return Math.max(this.stated - interval, Math.min(this.latest - interval, EventCursor.START_MARGIN));
+	}
+
+}
