@@ -163,7 +163,7 @@ class OrderedEventTests {
 		Membership receiver = start(MembershipTransport.AUTO);
 		start(MembershipTransport.UDP);
 		publish(200);
-		this.cluster.run(5);
+		this.cluster.network().run(Duration.ofMillis(5100));
 		this.publisher.reinit("h0", 3302);
 		publish(200);
 		this.cluster.run(10);
@@ -250,7 +250,7 @@ class OrderedEventTests {
 		publish(1);
 		this.cluster.network().run(Duration.ofMillis(20));
 		this.cluster.host(forwarder).freeze();
-		this.cluster.network().run(Duration.ofMillis(2400));
+		this.cluster.network().run(Duration.ofMillis(3100));
 		publish(1);
 		this.cluster.network().run(Duration.ofMillis(20));
 		this.cluster.network().heal();
