@@ -48,6 +48,10 @@ final class RoleCandidate implements AutoCloseable {
 
 	volatile boolean hasMoved;
 
+	/** Runs whenever the tracker asks whether its node is the owner. */
+	volatile Runnable onOwnerCheck = () -> {
+	};
+
 	private final GenericApplicationContext context = new GenericApplicationContext();
 
 	private final Ownership ownership = proxy(Ownership.class, (_, method, _) -> answer(method.getName()));
@@ -117,6 +121,9 @@ final class RoleCandidate implements AutoCloseable {
 	private @Nullable Object answer(String method) {
 		if (method.equals("withdraw")) {
 			this.steps.add(WITHDRAWN);
+		}
+		else if (method.equals("isMine")) {
+			this.onOwnerCheck.run();
 		}
 		return switch (method) {
 			case "isMine" -> !this.hasMoved && !this.steps.contains(WITHDRAWN);
