@@ -27,7 +27,8 @@ public enum SessionEndReason {
 
 	/**
 	 * The process has been restarted: a newer session with the same URI is being renewed.
-	 * With a loopback URI, both sessions must be known to be on one machine.
+	 * With a loopback URI, both sessions must be known to be on one machine. A session
+	 * that was renewed at the same time as another node's with its URI is exempt.
 	 */
 	RESTARTED,
 

@@ -290,6 +290,27 @@ class LeaseElectionTests {
 		assertThat(this.second.status().reason()).isEqualTo("restarted");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "2, true, silent", "2, false, restarted", "1, true, restarted", "0, true, restarted" })
+	void nodeThatHasRunBesideTheHolderUnderItsUriWaitsForTheLease(long bootId, boolean haveBothRenewed, String reason)
+			throws SQLException {
+		given(this.second.node.myself())
+			.willReturn(member("first:1", MemberStatus.ALIVE, Evidence.Cause.STARTED, bootId, Map.of()));
+		this.first.heartbeat();
+		this.second.heartbeat();
+		this.second.session.read();
+		this.second.missRenewals(-120_000);
+		if (haveBothRenewed) {
+			this.first.missRenewals(-120_000);
+		}
+		this.second.session.read();
+		this.first.missRenewals(3000);
+		this.second.renew();
+
+		ExclusiveTablesSnapshot snapshot = this.second.session.snapshot();
+		assertThat(this.second.hints.endReason(snapshot.holder(LOCK), snapshot)).hasToString(reason);
+	}
+
 	@Test
 	void lockIsHandedOverOnlyOnRequestAndBetweenRuns() throws SQLException {
 		this.second.heartbeat();
