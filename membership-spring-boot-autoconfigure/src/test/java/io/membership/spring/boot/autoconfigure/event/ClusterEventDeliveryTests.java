@@ -18,6 +18,7 @@ import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -34,6 +35,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.mock;
 
 /** Tests the delivery of cluster events between two applications with real nodes. */
 class ClusterEventDeliveryTests {
@@ -94,14 +97,27 @@ class ClusterEventDeliveryTests {
 		});
 	}
 
+	@Test
+	void eventOfAStoppedContextWaitsAlthoughTheApplicationWrapsItsNode() {
+		run(this.runner.withBean(NodeWrapper.class), (publisher, listener) -> {
+			publisher.stop();
+			publish(publisher, 2, "");
+			publisher.start();
+			awaitNumbers(listener, 2);
+		});
+	}
+
 	private void run(BiConsumer<ConfigurableApplicationContext, Listener> test) {
-		this.runner
-			.run((receiver) -> this.runner.withPropertyValues("membership.seeds=" + node(receiver).myself().uri())
-				.run((publisher) -> {
-					await().atMost(TIMEOUT)
-						.until(() -> node(publisher).members().size() == 2 && node(receiver).members().size() == 2);
-					test.accept(publisher.getSourceApplicationContext(), receiver.getBean(Listener.class));
-				}));
+		run(this.runner, test);
+	}
+
+	private void run(ApplicationContextRunner publishing, BiConsumer<ConfigurableApplicationContext, Listener> test) {
+		this.runner.run((receiver) -> publishing.withPropertyValues("membership.seeds=" + node(receiver).myself().uri())
+			.run((publisher) -> {
+				await().atMost(TIMEOUT)
+					.until(() -> node(publisher).members().size() == 2 && node(receiver).members().size() == 2);
+				test.accept(publisher.getSourceApplicationContext(), receiver.getBean(Listener.class));
+			}));
 	}
 
 	private static Membership node(ApplicationContext context) {
@@ -123,6 +139,15 @@ class ClusterEventDeliveryTests {
 
 	@ClusterEvent("row-imported")
 	record RowImported(int number, String text) {
+	}
+
+	static final class NodeWrapper implements BeanPostProcessor {
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String name) {
+			return (bean instanceof Membership) ? mock(Membership.class, delegatesTo(bean)) : bean;
+		}
+
 	}
 
 	static final class Listener {
