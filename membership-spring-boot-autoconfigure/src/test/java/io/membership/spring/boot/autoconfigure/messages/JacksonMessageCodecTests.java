@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.PayloadMapper;
@@ -45,6 +47,19 @@ class JacksonMessageCodecTests {
 	}
 
 	@Test
+	void classThatIgnoresUnknownPropertiesStillRejectsARenamedPrimitive() {
+		assertRejected("{'name':'tea','price':420}", LenientItem.class);
+		assertThat(read("{'name':'tea'}", LenientItem.class)).isEqualTo(new LenientItem("tea", 0));
+		assertThat(read("{'name':'tea','cents':420,'color':'green'}", LenientItem.class))
+			.isEqualTo(new LenientItem("tea", 420));
+	}
+
+	@Test
+	void ignoredGetterIsNotTakenForARenamedPrimitive() {
+		assertThat(read("{'name':'tea','label':'Tea'}", LabeledItem.class)).isEqualTo(new LabeledItem("tea", 0));
+	}
+
+	@Test
 	void nullIsNotReadAsAPrimitive() {
 		assertRejected("{'name':'tea','cents':null}", Item.class);
 		assertRejected("null", int.class);
@@ -78,6 +93,19 @@ class JacksonMessageCodecTests {
 	}
 
 	record Item(String name, int cents) {
+	}
+
+	@JsonIgnoreProperties(ignoreUnknown = true)
+	record LenientItem(String name, int cents) {
+	}
+
+	record LabeledItem(String name, int cents) {
+
+		@JsonIgnore
+		public String getLabel() {
+			return this.name;
+		}
+
 	}
 
 	record Order(List<Item> items, boolean urgent, long number, double weight) {

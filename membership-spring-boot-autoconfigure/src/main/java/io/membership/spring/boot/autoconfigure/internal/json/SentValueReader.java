@@ -11,6 +11,7 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.exc.MismatchedInputException;
@@ -78,6 +79,14 @@ public final class SentValueReader {
 	private static final class OptionalPrimitives extends ValueDeserializerModifier {
 
 		private static final long serialVersionUID = 1;
+
+		/** {@code @JsonIgnoreProperties} must not hide a renamed primitive. */
+		@Override
+		public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier bean,
+				BeanDeserializerBuilder builder) {
+			builder.setIgnoreUnknownProperties(false);
+			return builder;
+		}
 
 		@Override
 		public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config, BeanDescription.Supplier bean,
