@@ -45,9 +45,7 @@ class PublishedEventFaultTests {
 	/**
 	 * A restarted member counts as the same member. With rare seeds, its new process
 	 * receives an event again, because a member that was paused unnoticed forwards the
-	 * event. The manual states this limit. With other rare seeds, a paused member
-	 * overstates the age of an event that it forwards, so that a receiver takes the
-	 * previous event for one from before its start, and does not report it.
+	 * event. The manual states this limit.
 	 */
 	@ParameterizedTest
 	@MethodSource
@@ -65,7 +63,7 @@ class PublishedEventFaultTests {
 	}
 
 	static Stream<Long> eventsArriveOnceAndInOrderOrAreReported() {
-		return TestSeeds.first(3, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
+		return TestSeeds.first(3, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 12L);
 	}
 
 	@ParameterizedTest
