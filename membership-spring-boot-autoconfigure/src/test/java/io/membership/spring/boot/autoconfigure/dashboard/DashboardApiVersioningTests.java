@@ -10,16 +10,22 @@ import io.membership.spring.boot.autoconfigure.node.MembershipAutoConfiguration;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.test.web.reactive.server.WebTestClient;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.reactive.accept.ApiVersionResolver;
+import org.springframework.web.reactive.accept.AsyncApiVersionResolver;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.CorsRegistry;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
@@ -93,14 +99,29 @@ class DashboardApiVersioningTests {
 					"spring.webflux.apiversion.use.header=X-Version"))
 			.withBean(OrdersController.class)
 			.run((context) -> {
-				WebTestClient client = WebTestClient.bindToApplicationContext(context)
-					.configureClient()
-					.responseTimeout(Duration.ofMinutes(1))
-					.build();
+				WebTestClient client = client(context);
 				client.get().uri("/membership/state").exchange().expectStatus().isOk();
 				client.get().uri("/orders").exchange().expectStatus().isBadRequest();
 				client.get().uri("/orders").header("X-Version", "1").exchange().expectStatus().isOk();
 			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring.webflux.apiversion.default=1", "spring.webflux.apiversion.required=true" })
+	void reactiveDashboardWorksWithAnAsynchronousResolver(String property) {
+		AsyncApiVersionResolver resolver = (_) -> Mono.empty();
+		new ReactiveWebApplicationContextRunner().withConfiguration(CONFIGURATIONS)
+			.withPropertyValues(LoopbackCluster.properties("membership.dashboard.enabled=true", property))
+			.withBean(OrdersController.class)
+			.withBean(ApiVersionResolver.class, () -> resolver)
+			.run((context) -> client(context).get().uri("/membership/state").exchange().expectStatus().isOk());
+	}
+
+	private static WebTestClient client(ApplicationContext context) {
+		return WebTestClient.bindToApplicationContext(context)
+			.configureClient()
+			.responseTimeout(Duration.ofMinutes(1))
+			.build();
 	}
 
 	@RestController
