@@ -34,8 +34,8 @@ final class TestPropertiesContextCustomizerFactory implements ContextCustomizerF
 	 */
 	private static final Map<String, Object> SOCKET_OVERRIDES = Map.of("membership.port", "0", "membership.seeds", "",
 			"membership.address", Loopback.host(Platform.REAL), "membership.advertise.host", "",
-			"membership.advertise.interface", "", "membership.advertise.network", "", "membership.allowed-networks",
-			"");
+			"membership.advertise.interface", "", "membership.advertise.network", "", "membership.advertise.port", "",
+			"membership.allowed-networks", "");
 
 	/**
 	 * The overrides for tests in an in-memory cluster.

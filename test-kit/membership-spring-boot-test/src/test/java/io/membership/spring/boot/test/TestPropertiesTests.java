@@ -70,6 +70,11 @@ class TestPropertiesTests {
 		}
 
 		@Test
+		void advertisesThePortThatItHasBound(@Autowired Membership membership) {
+			assertThat(membership.myself().uri().port()).isEqualTo(this.port);
+		}
+
+		@Test
 		void doesNotContactRealCluster(@Autowired MembershipConnectionDetails connectionDetails,
 				@Autowired Environment environment) {
 			assertThat(connectionDetails.getSeeds()).isEmpty();
