@@ -15,6 +15,7 @@ import io.membership.Member;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
+import io.membership.support.manual.Manual;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,20 +72,21 @@ final class NodeSettingsUpdate {
 	}
 
 	/**
-	 * Applies the whole update, or nothing if the resulting payload would not fit in a
-	 * packet.
-	 * @throws InvalidMembershipPropertyException if the payload would not fit
+	 * Applies the whole update, or nothing.
+	 * @throws InvalidMembershipPropertyException if the resulting payload would not fit
+	 * in a packet, or the node refuses the keys
 	 */
 	void apply() {
 		List<Runnable> steps = new ArrayList<>();
+		// The encryption comes first, because the node may refuse its keys
+		if (encryptionChanged()) {
+			steps.add(this::changeEncryption);
+		}
 		if (!this.payload.isEmpty()) {
 			steps.add(this::changePayload);
 		}
 		if (optionsChanged()) {
 			steps.add(this::changeOptions);
-		}
-		if (encryptionChanged()) {
-			steps.add(this::changeEncryption);
 		}
 		if (!steps.isEmpty()) {
 			checkPayloadFits();
@@ -134,7 +136,7 @@ final class NodeSettingsUpdate {
 	}
 
 	/**
-	 * Applies the update steps (payload, options, encryption) in an order that the node
+	 * Applies the update steps (encryption, payload, options) in an order that the node
 	 * accepts. The node rejects a step if the payload would no longer fit in a packet.
 	 * This method then applies another step first, and retries the rejected step.
 	 * <p>
@@ -184,7 +186,17 @@ final class NodeSettingsUpdate {
 	}
 
 	private void changeEncryption() {
-		this.membership.setEncryption(this.updated.encryption());
+		try {
+			this.membership.setEncryption(this.updated.encryption());
+		}
+		catch (InvalidPayloadException | InvalidOptionException ex) {
+			// Another step makes room for the encryption
+			throw ex;
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidMembershipPropertyException("membership.encryption.key", null, ex,
+					Manual.see("security.md#create-a-key"));
+		}
 		logger.info("The configuration refresh changed the encryption of membership packets: {}",
 				this.updated.encryption());
 	}

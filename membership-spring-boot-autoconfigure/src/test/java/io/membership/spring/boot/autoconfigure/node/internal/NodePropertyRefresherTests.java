@@ -33,9 +33,11 @@ import org.springframework.core.env.StandardEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 
@@ -279,6 +281,32 @@ class NodePropertyRefresherTests {
 		assertThat(errors(output)).hasSize(2)
 			.allSatisfy((line) -> assertThat(line).contains(UNCHANGED, "membership.encryption.keys"));
 		assertThat(output).doesNotContain("base64:A", "five");
+	}
+
+	@Test
+	void keyThatTheNodeRefusesChangesNothing(CapturedOutput output) {
+		start(Map.of("membership.encryption.key", OLD));
+		Membership refusing = mock(Membership.class, delegatesTo(this.membership));
+		willThrow(new IllegalArgumentException("The key is very short")).given(refusing).setEncryption(any());
+		this.refresher = new NodePropertyRefresher(refusing, properties(), this.environment, optionsFactory());
+		configure(Map.of("membership.encryption.key", "$CLUSTER_KEY", "membership.payload.zone", "b",
+				"membership.indirect-probes", "9"));
+		assertThat(this.refresher.participant().refresh()).contains("membership.encryption.key");
+		assertThat(payload()).containsEntry("zone", "a");
+		assertThat(this.membership.options().indirectProbes()).isEqualTo(3);
+		assertThat(errors(output)).singleElement(STRING).contains(UNCHANGED, "very short");
+	}
+
+	@Test
+	void keyAndASmallerPayloadAreAppliedTogether() {
+		start(Map.of("membership.max-packet-size", "512B"));
+		// The largest value that fits leaves no room for the encryption
+		for (int length = 512; "a".equals(payload().get("zone")); length -= 8) {
+			change(Map.of("membership.payload.zone", "z".repeat(length)));
+		}
+		change(Map.of("membership.payload.zone", "z", "membership.encryption.key", OLD));
+		assertThat(payload()).containsEntry("zone", "z");
+		assertThat(this.membership.isEncrypted()).isTrue();
 	}
 
 	@Test
