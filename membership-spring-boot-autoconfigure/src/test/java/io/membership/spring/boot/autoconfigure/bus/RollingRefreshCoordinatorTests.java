@@ -15,6 +15,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
+import io.membership.EventRejectedException;
 import io.membership.Membership;
 import io.membership.MembershipOptions;
 import io.membership.PublishedEventListener;
@@ -54,9 +55,15 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.atMostOnce;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 
 /**
  * Tests for the rolling refresh, with real nodes. Each test has its own, because the
@@ -201,6 +208,20 @@ class RollingRefreshCoordinatorTests {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> endpoint(3).busRefreshWithDestination(new String[] { "billing" }))
 			.withMessageContaining("stopped at " + node(4).myself().uri());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "billing:**", "nobody:**" })
+	void senderWithoutGossipFailsWithoutWaiting(String destination) {
+		node(3).updateOptions((options) -> options.extensions(Set.of()));
+		Membership sender = mock(Membership.class, delegatesTo(node(3)));
+		RollingRefreshCoordinator coordinator = new RollingRefreshCoordinator(transport(sender), Duration.ofSeconds(2),
+				null);
+		assertThatExceptionOfType(EventRejectedException.class)
+			.isThrownBy(() -> coordinator
+				.refreshAll(new RefreshRemoteApplicationEvent(this, busId(3), () -> destination), "{}"))
+			.withMessageContaining("gossip extension is disabled");
+		verify(sender, atMostOnce()).publish(any(), any());
 	}
 
 	@Test
