@@ -63,6 +63,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -91,6 +93,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.mock;
 
 /**
  * Tests for {@link ClusterEventTracing} with two applications that record their spans in
@@ -209,10 +213,12 @@ class ClusterEventTracingTests {
 		assertThat(this.cluster.events()).extracting(PublishedEvent::value).containsExactly(Map.of("text", text));
 	}
 
-	@Test
-	void traceIsOmittedOnlyIfTheEventWouldNoLongerFitInAPacket() {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void traceIsOmittedOnlyIfTheEventWouldNoLongerFitInAPacket(boolean isWrapped) {
 		List<Boolean> isTraced = new ArrayList<>();
-		try (Membership node = Membership.builder().bindAddress("127.0.0.1").port(0).build()) {
+		try (Membership real = Membership.builder().bindAddress("127.0.0.1").port(0).build()) {
+			Membership node = isWrapped ? mock(Membership.class, delegatesTo(real)) : real;
 			for (int length : List.of(1000, 1350, 2000)) {
 				Map<String, String> value = Map.of("text", "x".repeat(length));
 				this.sender.getBean(ClusterEventTracing.class)
