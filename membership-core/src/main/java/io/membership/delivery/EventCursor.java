@@ -76,6 +76,10 @@ final class EventCursor {
 		return Math.min(position(), this.end);
 	}
 
+	boolean isBlocked() {
+		return this.isBlocked;
+	}
+
 	boolean isWaiting() {
 		return !this.held.isEmpty();
 	}

@@ -63,7 +63,7 @@ class PublishedEventFaultTests {
 	}
 
 	static Stream<Long> eventsArriveOnceAndInOrderOrAreReported() {
-		return TestSeeds.first(3, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 12L);
+		return TestSeeds.first(3, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 12L, 23L);
 	}
 
 	@ParameterizedTest
