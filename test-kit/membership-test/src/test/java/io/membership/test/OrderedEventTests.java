@@ -241,6 +241,22 @@ class OrderedEventTests {
 		assertThat(this.missed.get(newcomer)).hasValue(0);
 	}
 
+	@Test
+	void newMemberReportsNoEarlierEventIfItsFirstRequestWaitsForAPause() {
+		publish(1);
+		this.cluster.run(1);
+		Membership newcomer = start(MembershipTransport.AUTO);
+		this.publisher.publish("large", LARGE);
+		assertThat(this.cluster.network()
+			.runUntil(() -> this.publisher.messages().statistics().sent() == 2, Duration.ofSeconds(1))).isTrue();
+		this.cluster.host(newcomer).freeze();
+		this.cluster.run(4);
+		this.cluster.host(newcomer).thaw();
+		this.cluster.run(5);
+		assertThat(events(newcomer)).extracting(PublishedEvent::name).containsExactly("large");
+		assertThat(this.missed.get(newcomer)).hasValue(0);
+	}
+
 	/** The forwarder adds its whole pause to the age of the second event. */
 	@Test
 	void newMemberAwaitsAnEventThatSeemsOlderBecauseItsForwarderWasPaused() {
