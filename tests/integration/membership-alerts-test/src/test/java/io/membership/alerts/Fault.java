@@ -92,7 +92,7 @@ record Fault(String alert, boolean isSlow, String name, int minutes, Consumer<Si
 				slow("NodeDoubtsItself", "growing load", 11, counts("health_multiplier", 120)),
 				fast("ProcessPauses", "pause of a minute", 2, exports("pause_seconds_sum", step(0, 60))),
 				slow("ProcessPauses", "pause of 1 s every 15 s", 9, counts("pause_seconds_sum", 15)),
-				fast("ListenersLag", "burst of events", 2, exports("events_backlog", rising(100))),
+				fast("ListenersLag", "queue keeps growing", 3, exports("events_backlog", rising(100))),
 				slow("ListenersLag", "listener hangs with one waiting event", 7, exports("events_backlog", step(0, 1))),
 				fast("Errors", "listener keeps throwing", 2, (cluster) -> {
 					cluster.pod("c").count("listener_errors_total", 1).export("protocol_errors_total", (_) -> 0);
