@@ -37,7 +37,8 @@ record Operation(String name, Consumer<SimulatedEnvironment> begin) {
 					cluster.start("a", 0).export("seed_errors_total", (time) -> 4 + Math.min(time, 300) / 23);
 				}),
 				new Operation("burst of events that the listeners take within 55 s",
-						(cluster) -> cluster.pod("c").export("events_backlog", (time) -> (0 <= time && time < 55) ? 5000 : 0)),
+						(cluster) -> cluster.pod("c")
+							.export("events_backlog", (time) -> (0 <= time && time < 55) ? 5000 : 0)),
 				new Operation("lookups hang for 8 minutes",
 						(cluster) -> cluster.pod("c")
 							.export("seed_errors_total", (time) -> Math.min(Math.max(time, 0), 480) / 60)),
