@@ -10,6 +10,7 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
+import io.membership.MembershipOptions;
 import io.membership.PublishedEvent;
 import org.junit.jupiter.api.Test;
 import org.mockito.ArgumentCaptor;
@@ -73,6 +74,7 @@ class RollingRefreshMessageTests {
 	private RollingRefreshCoordinator coordinator() {
 		Membership node = mock();
 		given(node.myself()).willReturn(participant("coordinator:3301"));
+		given(node.options()).willReturn(MembershipOptions.DEFAULTS);
 		given(node.members()).willReturn(Map.of(FIRST.uri(), FIRST, SECOND.uri(), SECOND));
 		willDoNothing().given(node).addPublishedEventListener(this.requester.capture());
 		given(this.transport.node()).willReturn(node);
