@@ -53,6 +53,12 @@ final class EventCursor {
 	/** Whether the previous series of the origin has yet to end. */
 	private boolean isBlocked;
 
+	/**
+	 * Whether the origin is no member any more. It has then sent what this node lacked,
+	 * or has crashed, and cannot correct a doubtful age.
+	 */
+	private boolean hasOriginLeft;
+
 	EventCursor(MemberUri origin, long series, LongConsumer onMissed) {
 		this.origin = origin;
 		this.series = series;
@@ -86,7 +92,12 @@ final class EventCursor {
 
 	/** Returns when the event was published for which the held ones wait. */
 	long awaitedAt() {
-		return this.held.firstEntry().getValue().previousAt;
+		PublicationTime time = this.held.firstEntry().getValue().previousAt;
+		return this.hasOriginLeft ? time.stated() : time.cautious();
+	}
+
+	void setOriginLeft(boolean hasLeft) {
+		this.hasOriginLeft = hasLeft;
 	}
 
 	long heldBytes() {
@@ -97,7 +108,7 @@ final class EventCursor {
 	 * Delivers an event as soon as it is in order, unless it was delivered or given up.
 	 * @param previousAt when its predecessor was published
 	 */
-	void offer(long sequence, long previousAt, int bytes, Runnable delivery, long now) {
+	void offer(long sequence, PublicationTime previousAt, int bytes, Runnable delivery, long now) {
 		if (sequence > this.position && !this.held.containsKey(sequence)) {
 			hold(sequence, new Held(previousAt, bytes, delivery), now);
 		}
@@ -107,7 +118,7 @@ final class EventCursor {
 	 * Runs an action as soon as the series' last event is delivered or given up.
 	 * @param lastAt when that event was published
 	 */
-	void onEnd(long last, long lastAt, int bytes, Runnable action, long now) {
+	void onEnd(long last, PublicationTime lastAt, int bytes, Runnable action, long now) {
 		if (this.position >= last) {
 			action.run();
 		}
@@ -145,7 +156,8 @@ final class EventCursor {
 	}
 
 	private boolean isNext(Map.Entry<Long, Held> event) {
-		return event.getKey() == position() + 1 || (this.position == UNKNOWN && event.getValue().previousAt < 0);
+		return event.getKey() == position() + 1
+				|| (this.position == UNKNOWN && event.getValue().previousAt.cautious() < 0);
 	}
 
 	/**
@@ -206,11 +218,11 @@ final class EventCursor {
 	/** Gives up the events that the first held event waits for. */
 	void giveUp(long now) {
 		this.isBlocked = false;
-		Map.Entry<Long, Held> first = this.held.firstEntry();
+		long missing = this.held.firstKey() - 1;
 		if (this.position == UNKNOWN) {
-			begin(first.getKey() - 1, first.getValue().previousAt, -1);
+			begin(missing, awaitedAt(), -1);
 		}
-		skipTo(first.getKey() - 1, now);
+		skipTo(missing, now);
 	}
 
 	/** Returns whether the awaited events can no longer arrive. */
@@ -234,7 +246,7 @@ final class EventCursor {
 		return isDue;
 	}
 
-	private record Held(long previousAt, int bytes, Runnable delivery) {
+	private record Held(PublicationTime previousAt, int bytes, Runnable delivery) {
 	}
 
 }

@@ -15,13 +15,17 @@ record PublicationTime(long stated, long latest) {
 		return new PublicationTime(nanos, nanos);
 	}
 
-	/**
-	 * Returns when an earlier event was published. The result precedes the start only if
-	 * that is certain, because such an event is skipped without a report.
-	 */
-	long minus(long intervalMillis) {
+	PublicationTime minus(long intervalMillis) {
 		long interval = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
-		return Math.max(this.stated - interval, Math.min(this.latest - interval, EventCursor.START_MARGIN));
+		return new PublicationTime(this.stated - interval, this.latest - interval);
+	}
+
+	/**
+	 * Returns a time that precedes the start only if that is certain, because such an
+	 * event is skipped without a report.
+	 */
+	long cautious() {
+		return Math.max(this.stated, Math.min(this.latest, EventCursor.START_MARGIN));
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.MembershipOptions;
 import io.membership.packet.Message;
@@ -113,6 +114,12 @@ public final class EventProtocolBridge {
 
 	public boolean isMember(MemberUri uri) {
 		return this.table.get(uri) != null;
+	}
+
+	/** Returns whether a member has left, or is not listed. */
+	public boolean hasLeft(MemberUri uri) {
+		Rumor member = this.table.get(uri);
+		return member == null || member.status() == MemberStatus.LEFT;
 	}
 
 	public boolean isAllowed(MemberUri uri) {

@@ -257,6 +257,25 @@ class OrderedEventTests {
 		assertThat(this.missed.get(newcomer)).hasValue(0);
 	}
 
+	/** The second event is forwarded so late that the first could follow the start. */
+	@Test
+	void newMemberAwaitsNoEarlierEventOfAPublisherThatHasLeft() {
+		start(MembershipTransport.AUTO);
+		start(MembershipTransport.AUTO);
+		publish(1);
+		this.cluster.run(1);
+		this.cluster.network().isolate(this.received.keySet().stream().map(this.cluster::host).toList());
+		Membership newcomer = start(MembershipTransport.AUTO);
+		publish(1);
+		this.cluster.run(3);
+		this.publisher.close();
+		this.cluster.network().heal();
+		this.cluster.run(10);
+		assertThat(numbers(newcomer)).containsExactly(2L);
+		this.cluster.run(30);
+		assertThat(this.missed.get(newcomer)).hasValue(0);
+	}
+
 	/** The forwarder adds its whole pause to the age of the second event. */
 	@Test
 	void newMemberAwaitsAnEventThatSeemsOlderBecauseItsForwarderWasPaused() {
