@@ -102,6 +102,24 @@ class AlertRulesTests {
 	}
 
 	@Test
+	void shortBurstOfEventsEachMinuteRaisesNoAlert(@TempDir Path folder) throws IOException {
+		String tests = """
+				rule_files: [ alerts.yml ]
+				evaluation_interval: 15s
+				tests:
+				  - interval: 15s
+				    input_series:
+				      - series: membership_events_backlog{job="orders", instance="a:8080"}
+				        values: %s
+				    promql_expr_test:
+				      - expr: count_over_time(ALERTS[10m])
+				        eval_time: 9m
+				""".formatted("5000 0 0 0 ".repeat(10).strip());
+
+		assertThat(Promtool.run(tests, folder)).contains("SUCCESS");
+	}
+
+	@Test
 	void writtenSeriesCoverScrapeSetupsLabelsAndTiming(@TempDir Path folder) throws IOException {
 		assertThat(Promtool.run(Files.readString(Path.of("src", "test", "resources", "alerts-tests.yml")), folder))
 			.contains("SUCCESS");
