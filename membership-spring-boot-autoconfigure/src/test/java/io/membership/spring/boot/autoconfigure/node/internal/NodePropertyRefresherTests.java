@@ -289,8 +289,8 @@ class NodePropertyRefresherTests {
 		Membership refusing = mock(Membership.class, delegatesTo(this.membership));
 		willThrow(new IllegalArgumentException("The key is very short")).given(refusing).setEncryption(any());
 		this.refresher = new NodePropertyRefresher(refusing, properties(), this.environment, optionsFactory());
-		configure(Map.of("membership.encryption.key", "$CLUSTER_KEY", "membership.payload.zone", "b",
-				"membership.indirect-probes", "9"));
+		configure(Map.of("membership.encryption.key", NEW, "membership.payload.zone", "b", "membership.indirect-probes",
+				"9"));
 		assertThat(this.refresher.participant().refresh()).contains("membership.encryption.key");
 		assertThat(payload()).containsEntry("zone", "a");
 		assertThat(this.membership.options().indirectProbes()).isEqualTo(3);
