@@ -140,6 +140,18 @@ public final class EventProtocolBridge {
 	}
 
 	/**
+	 * Returns whether a live member may support published events, although its gossiped
+	 * state does not say so. Tarantool nodes relay a state without the capabilities.
+	 */
+	public boolean hasUnannouncedRecipient() {
+		return this.table.all()
+			.filter((member) -> !member.isGone() && !this.table.isSelf(member.uri())
+					&& !Capability.PUBLICATIONS.isIn(member.extensionFields().capabilities()))
+			.mapToInt((member) -> this.table.capabilities(member.uri()))
+			.anyMatch((known) -> known == RumorExtensionFields.UNKNOWN || Capability.PUBLICATIONS.isIn(known));
+	}
+
+	/**
 	 * Selects random members to send events to. A selected member is alive, suspect or
 	 * finishing, and supports published events. This node is never selected.
 	 * @param unknown an output parameter. If this node does not know yet whether an alive

@@ -15,6 +15,7 @@ import io.membership.EventRejectedException;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
 import io.membership.MembershipObserver;
+import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
 import io.membership.PublishedEvent;
 import io.membership.delivery.EventBacklog;
@@ -227,6 +228,38 @@ class OrderedEventTests {
 		assertThat(this.missed.get(receiver)).hasValue(7);
 	}
 
+	/** A Tarantool node relays a member's state without its capabilities. */
+	@Test
+	void largeEventReachesAMemberOfWhichOnlyATarantoolNodeHasTold() {
+		startTarantoolNode();
+		start(MembershipTransport.AUTO);
+		this.cluster.run(20);
+		VirtualHost host = this.cluster.network().host("new");
+		this.cluster.network().cut(host, this.cluster.host(this.publisher));
+		try (Membership newcomer = Membership.builder()
+			.platform(host)
+			.seeds("h1:3301")
+			.encryption(this.publisher.encryption())
+			.start()) {
+			while (newcomer.members().size() < 4) {
+				this.cluster.network().run(Duration.ofMillis(10));
+			}
+			newcomer.publish("large", "x".repeat(3000));
+			this.cluster.run(3);
+			assertThat(events(this.publisher)).extracting(PublishedEvent::name).containsExactly("large");
+		}
+	}
+
+	@Test
+	void tarantoolNodeDoesNotSlowABurst() {
+		startTarantoolNode();
+		Membership receiver = start(MembershipTransport.AUTO);
+		publish(2000);
+		this.cluster.run(1);
+		assertHasAll(receiver);
+		assertThat(backlog().waitingBytes()).isZero();
+	}
+
 	@Test
 	void newMemberNeitherGetsNorAwaitsEarlierEvents() {
 		start(MembershipTransport.AUTO);
@@ -412,6 +445,10 @@ class OrderedEventTests {
 		this.missed.put(node, count);
 		this.cluster.run(2);
 		return node;
+	}
+
+	private void startTarantoolNode() {
+		this.cluster.start((builder) -> builder.options(MembershipOptions.REFERENCE));
 	}
 
 	private EventBacklog backlog() {
