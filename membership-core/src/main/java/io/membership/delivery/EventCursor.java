@@ -5,6 +5,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 import io.membership.MemberUri;
 import io.membership.events.EventBroadcaster;
@@ -36,6 +37,12 @@ final class EventCursor {
 
 	private final LongConsumer onMissed;
 
+	/**
+	 * The suspensions of this node, which its uptime lacks. An event that seems to
+	 * precede the start by less than that may have followed it, so its loss is reported.
+	 */
+	private final LongSupplier suspended;
+
 	private final NavigableMap<Long, Held> held = new TreeMap<>();
 
 	/** The sequence up to which no event is expected any more. */
@@ -59,10 +66,11 @@ final class EventCursor {
 	 */
 	private boolean hasOriginLeft;
 
-	EventCursor(MemberUri origin, long series, LongConsumer onMissed) {
+	EventCursor(MemberUri origin, long series, LongConsumer onMissed, LongSupplier suspended) {
 		this.origin = origin;
 		this.series = series;
 		this.onMissed = onMissed;
+		this.suspended = suspended;
 	}
 
 	MemberUri origin() {
@@ -156,8 +164,8 @@ final class EventCursor {
 	}
 
 	private boolean isNext(Map.Entry<Long, Held> event) {
-		return event.getKey() == position() + 1
-				|| (this.position == UNKNOWN && event.getValue().previousAt.cautious() < 0);
+		return event.getKey() == position() + 1 || (this.position == UNKNOWN
+				&& event.getValue().previousAt.cautious() + this.suspended.getAsLong() < 0);
 	}
 
 	/**
@@ -196,7 +204,7 @@ final class EventCursor {
 	 * is older than this node, only the latest missing event is known to count.
 	 */
 	private void begin(long missing, long missingAt, long firstAt) {
-		if (missing == 0 || missingAt < START_MARGIN) {
+		if (missing == 0 || missingAt + this.suspended.getAsLong() < START_MARGIN) {
 			this.position = missing;
 		}
 		else {

@@ -158,7 +158,14 @@ public final class PauseAwareClock {
 
 	/** Returns a monotonic time that keeps advancing while the machine is suspended. */
 	public long nanoTime() {
-		return this.environment.nanoTime() + this.suspendedNanos.get();
+		return this.environment.nanoTime() + suspendedNanos();
+	}
+
+	/**
+	 * Returns the length of all suspensions. A forward step of the clock counts as one.
+	 */
+	public long suspendedNanos() {
+		return this.suspendedNanos.get();
 	}
 
 	/**

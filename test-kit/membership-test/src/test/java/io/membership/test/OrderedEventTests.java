@@ -228,6 +228,22 @@ class OrderedEventTests {
 		assertThat(this.missed.get(receiver)).hasValue(7);
 	}
 
+	/** The receiver's uptime is then shorter than the age of the first event. */
+	@ParameterizedTest
+	@EnumSource(names = { "AUTO", "UDP" })
+	void firstEventThatExpiresDuringASuspensionIsReported(MembershipTransport transport) {
+		Membership receiver = start(transport);
+		this.cluster.host(receiver).suspend();
+		publish(1);
+		this.cluster.network().run(Duration.ofSeconds(60));
+		this.cluster.host(receiver).thaw();
+		this.cluster.run(15);
+		publish(1);
+		this.cluster.run(3);
+		assertThat(numbers(receiver)).containsExactly(2L);
+		assertThat(this.missed.get(receiver)).hasValue(1);
+	}
+
 	/** A Tarantool node relays a member's state without its capabilities. */
 	@Test
 	void largeEventReachesAMemberOfWhichOnlyATarantoolNodeHasTold() {
