@@ -19,6 +19,7 @@ import io.membership.MembershipCipher;
 import io.membership.PublishedEvent;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -80,6 +81,7 @@ class MembershipBusAutoConfigurationTests {
 	private static final Encryption ENCRYPTION = Encryption.of(MembershipCipher.AES_256_GCM,
 			EncryptionKey.of(LoopbackCluster.KEY));
 
+	@AutoClose
 	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner emptyRunner = new ApplicationContextRunner()

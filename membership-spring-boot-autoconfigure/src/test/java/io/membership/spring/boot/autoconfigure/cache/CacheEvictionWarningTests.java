@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.cache;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class CacheEvictionWarningTests {
 
+	@AutoClose
 	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -6,6 +6,7 @@ import java.util.function.Function;
 
 import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.FakeEventCluster;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ class ReactiveTransactionEvictionTests {
 
 	private static final int KEY = 1;
 
+	@AutoClose
 	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

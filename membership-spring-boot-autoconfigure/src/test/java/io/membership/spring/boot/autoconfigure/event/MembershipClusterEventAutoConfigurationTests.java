@@ -19,6 +19,7 @@ import io.membership.spring.boot.event.ClusterEvent;
 import io.membership.spring.boot.event.RemoteEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ import static org.mockito.Mockito.verify;
 @ExtendWith(OutputCaptureExtension.class)
 class MembershipClusterEventAutoConfigurationTests {
 
+	@AutoClose
 	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()

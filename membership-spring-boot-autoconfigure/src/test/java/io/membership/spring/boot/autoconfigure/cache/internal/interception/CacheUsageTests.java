@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ class CacheUsageTests {
 
 	private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
 
+	@AutoClose
 	private final FakeEventCluster cluster = new FakeEventCluster();
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
