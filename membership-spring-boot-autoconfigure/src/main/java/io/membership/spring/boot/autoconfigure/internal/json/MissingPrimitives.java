@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
@@ -10,6 +11,7 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.json.JsonMapper;
@@ -89,15 +91,25 @@ public final class MissingPrimitives {
 		}
 
 		/**
-		 * An application that omits zeros and reads {@code null} as 0 sends missing
-		 * primitives all the time, so one is no sign of a renaming.
+		 * A primitive that is missing all the time is no sign of a renaming. That applies
+		 * if its class never transfers it, and if the application omits zeros and reads
+		 * {@code null} as 0.
 		 */
 		@Override
 		public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
 			ValueDeserializer<?> contextual = super.createContextual(context, property);
+			if (property != null && isNeverTransferred(property)) {
+				return new PrimitiveDeserializer(contextual.getDelegatee(), true);
+			}
 			boolean isOmittedZero = !context.isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
 					&& property != null && omitsZero(context.getConfig(), property);
 			return isOmittedZero ? contextual.getDelegatee() : contextual;
+		}
+
+		private static boolean isNeverTransferred(BeanProperty property) {
+			JsonProperty declared = property.getAnnotation(JsonProperty.class);
+			return (property instanceof SettableBeanProperty settable && settable.isIgnorable())
+					|| (declared != null && declared.access() == JsonProperty.Access.WRITE_ONLY);
 		}
 
 		private static boolean omitsZero(DeserializationConfig config, BeanProperty property) {

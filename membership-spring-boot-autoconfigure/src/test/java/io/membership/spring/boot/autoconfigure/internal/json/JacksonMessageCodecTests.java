@@ -108,6 +108,17 @@ class JacksonMessageCodecTests {
 	}
 
 	@Test
+	void primitiveThatIsNeverTransferredIsNotTakenForARenamedOne() {
+		Account sent = new Account(7, 1, 2, 3, 4);
+		Account received = new Account(7, 0, 0, 0, 0);
+		assertThat(this.codec.read(Envelope.wrap("", this.codec.write(sent, Account.class)), Account.class))
+			.isEqualTo(received);
+		PayloadMapper metadata = new PayloadMapper(mock(Membership.class), this.mapper);
+		assertThat(metadata.read(metadata.toValue(sent), Account.class)).isEqualTo(received);
+		assertRejected("{'id':7}", Account.class);
+	}
+
+	@Test
 	void nullIsNotReadAsAPrimitive() {
 		assertRejected("{'name':'tea','cents':null}", Item.class);
 		assertRejected("null", int.class);
@@ -166,6 +177,17 @@ class JacksonMessageCodecTests {
 
 		public String getLabel() {
 			return this.name;
+		}
+
+	}
+
+	@JsonIgnoreProperties("listed")
+	record Account(int number, @JsonIgnore int ignored, int listed,
+			@JsonProperty(access = JsonProperty.Access.READ_ONLY) int readOnly,
+			@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) int writeOnly) {
+
+		public String getLabel() {
+			return "#" + this.number;
 		}
 
 	}
