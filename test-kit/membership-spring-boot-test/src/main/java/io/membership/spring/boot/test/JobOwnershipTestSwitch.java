@@ -5,11 +5,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 import io.membership.Membership;
 import io.membership.Ownership;
 import io.membership.node.NodeEngine;
+import io.membership.packet.Hash64;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +40,9 @@ final class JobOwnershipTestSwitch implements BeanPostProcessor {
 	 */
 	private static final Long VERSION = 1L;
 
+	/** Marks the library's own jobs, in which it takes part once, at their first use. */
+	private static final String LIBRARY_PREFIX = "membership.";
+
 	private final Membership application;
 
 	/**
@@ -54,8 +57,8 @@ final class JobOwnershipTestSwitch implements BeanPostProcessor {
 	 */
 	private final Map<Object, Object> currentWeights = new LinkedHashMap<>();
 
-	/** Maps job names to the weights with which the current test method began. */
-	private final Map<String, Integer> initialWeights = new ConcurrentHashMap<>();
+	/** Whether the payload hid the weights when the current test method began. */
+	private volatile boolean declinedWork;
 
 	private boolean inTestMethod;
 
@@ -72,22 +75,33 @@ final class JobOwnershipTestSwitch implements BeanPostProcessor {
 		this.persistentWeights.putAll(advertisedWeights());
 		this.currentWeights.clear();
 		this.currentWeights.putAll(this.persistentWeights);
-		this.initialWeights.clear();
-		NodeEngine.of(this.application)
-			.workNames()
-			.forEach((name) -> this.initialWeights.put(name, NodeState.weight(this.application, name)));
+		this.declinedWork = NodeState.declinesWork(this.application);
 	}
 
 	/**
 	 * Undoes the test method's changes of weights. Restoring the payload entry is not
-	 * enough, because a node owns no keys while it lists less than the weight it wants.
+	 * enough. A node owns no keys while it lists less than the weight it wants, and it
+	 * announces that weight again after a pause of its context.
 	 */
 	void restoreWeights() {
-		this.initialWeights.forEach((name, weight) -> {
-			if (weight > 0) {
-				this.application.ownership(name).takePart(weight);
+		for (String name : NodeEngine.of(this.application).workNames()) {
+			Ownership job = this.application.ownership(name);
+			if (persistentWeight(name) instanceof Number weight) {
+				job.takePart(weight.intValue());
 			}
-		});
+			else if (!this.declinedWork && !name.startsWith(LIBRARY_PREFIX)) {
+				if (NodeState.weight(this.application, name) > 1) {
+					// A later takePart() would otherwise use the test's weight
+					job.takePart(1);
+				}
+				job.withdraw();
+			}
+		}
+	}
+
+	private synchronized @Nullable Object persistentWeight(String name) {
+		long jobId = Hash64.of(name) >>> Integer.SIZE;
+		return this.persistentWeights.get(jobId);
 	}
 
 	@Override

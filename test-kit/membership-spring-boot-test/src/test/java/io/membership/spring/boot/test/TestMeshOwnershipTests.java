@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.ownership.OwnerOnly;
 import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.junit.jupiter.api.RepeatedTest;
@@ -18,6 +19,7 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
@@ -28,8 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests for owner-only jobs and roles on a {@link TestMesh}.
  */
 @SpringBootTest(properties = "membership.ownership.roles=queue")
-@Import({ TestMeshOwnershipTests.Job.class, TestMeshOwnershipTests.Consumer.class,
-		TestMeshOwnershipTests.LateJob.class })
+@Import({ TestMeshOwnershipTests.Job.class, TestMeshOwnershipTests.Consumer.class, TestMeshOwnershipTests.LateJob.class,
+		TestMeshOwnershipTests.LateReport.class })
 @AutoConfigureTestMembership
 @Timeout(60)
 class TestMeshOwnershipTests {
@@ -65,6 +67,31 @@ class TestMeshOwnershipTests {
 		membership.ownership("job").takePart(100);
 	}
 
+	@RepeatedTest(2)
+	void weightOfALazyBeanIsRestored(@Autowired ObjectProvider<LateReport> late, @Autowired Membership membership) {
+		LateReport report = late.getObject();
+		this.mesh.run(Duration.ofSeconds(3));
+		assertThat(report.run()).isEqualTo("done");
+		membership.ownership("report").takePart(100);
+	}
+
+	@RepeatedTest(2)
+	void jobOfATestDoesNotReturnAfterAPause(@Autowired ConfigurableApplicationContext context,
+			@Autowired Membership membership) {
+		context.pause();
+		context.restart();
+		this.mesh.run(Duration.ofSeconds(3));
+		assertThat(membership.ownership("temporary").isMine()).isFalse();
+		membership.ownership("temporary").takePart();
+	}
+
+	@RepeatedTest(2)
+	void jobOfATestStartsWithTheDefaultWeight(@Autowired Membership membership) {
+		membership.ownership("weighted").takePart();
+		assertThat(NodeState.weight(membership, "weighted")).isOne();
+		membership.ownership("weighted").takePart(100);
+	}
+
 	@Test
 	void startupCallbacksHaveRun() {
 		assertThat(this.job.starts()).containsExactlyInAnyOrder("started", "runner", "ready");
@@ -86,6 +113,16 @@ class TestMeshOwnershipTests {
 	static class LateJob {
 
 		@OwnerOnly("late")
+		String run() {
+			return "done";
+		}
+
+	}
+
+	@Lazy
+	static class LateReport {
+
+		@OwnerOnly("report")
 		String run() {
 			return "done";
 		}
