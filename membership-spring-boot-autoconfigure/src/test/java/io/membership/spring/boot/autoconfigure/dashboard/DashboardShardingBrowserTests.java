@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -80,6 +81,25 @@ class DashboardShardingBrowserTests {
 			awaitText("#shards .mark", "No owner");
 			serve(rooms);
 			await().until(() -> this.browser.visibleTexts("#shards .mark").equals(List.of("No quorum")));
+		}
+	}
+
+	@Test
+	void backsOffWhileTheRequestIsRefused() {
+		// Refuses the first eight requests, and records the delays instead of waiting
+		this.browser.driver().executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", """
+				const [send, schedule] = [fetch, setTimeout];
+				window.delays = [];
+				window.fetch = async (url, options) => (String(url).includes('/shards') && delays.length < 8)
+					? new Response('', { status: 404 }) : send(url, options);
+				window.setTimeout = (task, delay, ...rest) =>
+					schedule(task, (task.name === 'pollShards' && delays.push(delay) <= 8) ? 0 : delay, ...rest);"""));
+		try (ConfigurableApplicationContext only = start()) {
+			serve(declare(only));
+			open(only, 1280);
+			awaitText("#shards", "rooms");
+			assertThat(this.browser.run("return delays.slice(0, 9).map((delay) => delay / 1000).join(' ')"))
+				.isEqualTo("1 2 4 8 16 32 60 60 1");
 		}
 	}
 
