@@ -7,16 +7,14 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The results that threads of the application are computing, such as the replies of
- * asynchronous request handlers. While there is one, virtual time runs ten times slower
- * than real time, so that no timeout passes before the thread has had a chance. Virtual
- * time does not stop, because the result may depend on the simulation. Thread-safe.
+ * asynchronous request handlers. While there is one, virtual time runs no faster than
+ * real time, so that a timeout passes about when it would in production. Virtual time
+ * does not stop, because the result may depend on the simulation. Thread-safe.
  */
 final class RealTimeWork {
 
 	/** The virtual time that passes during one {@link #pause()}. */
-	static final long STEP_NANOS = 100_000;
-
-	private static final long PAUSE_NANOS = 10 * STEP_NANOS;
+	static final long STEP_NANOS = 1_000_000;
 
 	/** The real time at which each result is no longer awaited. */
 	private final Map<Object, Long> deadlines = new ConcurrentHashMap<>();
@@ -37,7 +35,7 @@ final class RealTimeWork {
 	}
 
 	static void pause() {
-		LockSupport.parkNanos(PAUSE_NANOS);
+		LockSupport.parkNanos(STEP_NANOS);
 	}
 
 }

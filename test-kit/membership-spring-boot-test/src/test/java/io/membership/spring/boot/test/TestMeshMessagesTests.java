@@ -82,6 +82,19 @@ class TestMeshMessagesTests {
 
 		@Test
 		@SuppressWarnings("FutureReturnValueIgnored") // The future is the handler's reply
+		void handlerThatIsSlowerThanTheTimeoutTimesOut() {
+			Executor slow = CompletableFuture.delayedExecutor(1500, TimeUnit.MILLISECONDS);
+			TopicRegistration registration = this.messages.respond("slow", String.class,
+					(text) -> CompletableFuture.supplyAsync(() -> text, slow));
+			try (registration) {
+				CompletableFuture<String> reply = this.messages.request(this.mesh.applicationUri(), "slow", "tea",
+						String.class, Duration.ofMillis(150));
+				assertThat(failureOf(reply).reason()).isEqualTo(MessageFailure.TIMEOUT);
+			}
+		}
+
+		@Test
+		@SuppressWarnings("FutureReturnValueIgnored") // The future is the handler's reply
 		void handlerThatForwardsARequestDoesNotStopVirtualTime() {
 			ClusterMessages peer = this.mesh.addPeer("b:3301").messages();
 			TopicRegistration registration = this.messages.respond("forward", String.class,
