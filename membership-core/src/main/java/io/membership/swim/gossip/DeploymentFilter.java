@@ -88,7 +88,7 @@ public final class DeploymentFilter {
 		}
 		else if (this.foreign.add(node)) {
 			logger.warn("Ignoring {} because it belongs to another deployment on this machine. Give each deployment "
-					+ "its own membership.cluster-name. "
+					+ "its own membership.cluster-name and ports. To accept that node, set membership.port here. "
 					+ Manual.see("reference/members.md#run-several-nodes-on-a-host-or-none"), node);
 		}
 		return isForeign;
