@@ -1,6 +1,7 @@
 package io.membership.ownership;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandoverProtocol {
 
+	private static final int LIST_REQUESTS_PER_PERIOD = 4;
+
+	private final OwnershipRegistry registry;
+
 	private final ProtocolEnvironment environment;
 
 	private final SwimProtocol protocol;
@@ -31,13 +36,17 @@ final class HandoverProtocol {
 
 	private long timerNanos;
 
+	private long nextListRequestNanos;
+
 	HandoverProtocol(OwnershipRegistry registry, ProtocolEnvironment environment, SwimProtocol protocol,
 			Executor protocolThread) {
+		this.registry = registry;
 		this.environment = environment;
 		this.protocol = protocol;
 		this.protocolThread = protocolThread;
 		this.sender = new ClaimSender(registry, this, environment, protocol);
 		this.responder = new ClaimResponder(registry, this, environment, protocol);
+		this.nextListRequestNanos = environment.nanoTime();
 	}
 
 	SwimProtocol swim() {
@@ -95,6 +104,25 @@ final class HandoverProtocol {
 
 	boolean awaitsMemberList() {
 		return this.protocol.hasAlivePeer() && !this.protocol.hasJoinAttemptEnded();
+	}
+
+	/**
+	 * Pings a member whose ACK lets this node compare the member lists. Among many
+	 * Tarantool nodes, the probes would reach such a member only after many periods. A
+	 * caller that still waits after an iteration must call this method again.
+	 */
+	void requestMemberList() {
+		long now = this.environment.nanoTime();
+		if (now - this.nextListRequestNanos >= 0) {
+			this.nextListRequestNanos = now + this.registry.handoverNanos() / LIST_REQUESTS_PER_PERIOD;
+			List<MemberUri> peers = this.registry.alivePeers()
+				.filter((peer) -> this.protocol.isSupportedBy(peer, Message.Capability.VIEW_DIGEST))
+				.toList();
+			if (!peers.isEmpty()) {
+				this.protocol.greet(peers.get(this.environment.random().nextInt(peers.size())));
+			}
+		}
+		wakeAt(this.nextListRequestNanos);
 	}
 
 	void fetchMembersOf(MemberUri member) {

@@ -362,6 +362,22 @@ class HandoverTests {
 	}
 
 	@Test
+	void firstOwnersAmongManyTarantoolNodesDoNotWaitForTheirTurnToProbeEachOther() {
+		List<Membership> others = IntStream.rangeClosed(1, 40)
+			.mapToObj((host) -> Membership.builder()
+				.platform(this.network.host("10.0.0." + host))
+				.options(MembershipOptions.REFERENCE)
+				.seeds("10.0.0.1:3301")
+				.start())
+			.toList();
+		this.network.run(PERIOD.multipliedBy(30));
+		IntStream.range(50, 53).forEach((host) -> this.cluster.start(host, 1));
+		this.network.run(PERIOD.multipliedBy(4));
+		others.forEach(Membership::crash);
+		assertThat(this.cluster.isStable()).isTrue();
+	}
+
+	@Test
 	void memberThatJoinsAQuorumDoesNotWaitForAPeriod() {
 		this.cluster.form(3).instances.forEach((instance) -> instance.job().setMinimumMembers(3));
 		this.cluster.start(3, 20).job().setMinimumMembers(3);
