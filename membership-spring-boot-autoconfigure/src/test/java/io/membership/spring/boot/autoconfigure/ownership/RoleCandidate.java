@@ -50,6 +50,8 @@ final class RoleCandidate implements AutoCloseable {
 
 	volatile boolean hasWithdrawn;
 
+	volatile boolean hasHoldTimedOut;
+
 	/** Runs whenever the tracker asks whether its node is the owner. */
 	volatile Runnable onOwnerCheck = () -> {
 	};
@@ -130,7 +132,7 @@ final class RoleCandidate implements AutoCloseable {
 		}
 		return switch (method) {
 			case "isMine" -> isMine();
-			case "tryHold" -> isMine() ? (Ownership.Hold) () -> this.steps.add(RELEASED) : null;
+			case "tryHold" -> isMine() ? new RecordedHold() : null;
 			case "isSettled" -> true;
 			case "owners" -> List.of(MemberUri.of("other", 1));
 			case "owner" -> Optional.of(MemberUri.of("other", 1));
@@ -150,6 +152,20 @@ final class RoleCandidate implements AutoCloseable {
 	public void close() {
 		this.role.close();
 		this.context.close();
+	}
+
+	private final class RecordedHold implements Ownership.Hold {
+
+		@Override
+		public boolean isValid() {
+			return !RoleCandidate.this.hasHoldTimedOut;
+		}
+
+		@Override
+		public void close() {
+			RoleCandidate.this.steps.add(RELEASED);
+		}
+
 	}
 
 }
