@@ -79,7 +79,8 @@ class OwnerOnlyStartupGateTests {
 	void callIsSkippedAfterStartupTimeout(CapturedOutput output) {
 		this.contextRunner.withPropertyValues("membership.ownership.startup-timeout=50ms").run((context) -> {
 			assertThat(context.getBean(Jobs.class).ask()).isNull();
-			assertThat(output).contains(skipped("ask") + "Check that");
+			assertThat(output).contains(skipped("ask") + "The previous owner may still be running the job",
+					"'membership.ownership.minimum-members'");
 		});
 	}
 
