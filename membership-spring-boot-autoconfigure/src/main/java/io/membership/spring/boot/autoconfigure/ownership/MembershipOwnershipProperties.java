@@ -27,7 +27,7 @@ public class MembershipOwnershipProperties {
 
 	/**
 	 * Relative weight of this instance, from 1 to 100. An instance with weight 2 owns
-	 * twice as many jobs and keys as an instance with weight 1.
+	 * twice as many jobs and keys of sharded jobs as an instance with weight 1.
 	 */
 	private int weight = 1;
 
