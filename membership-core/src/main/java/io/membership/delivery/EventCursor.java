@@ -166,6 +166,17 @@ final class EventCursor {
 	}
 
 	/**
+	 * Corrects when the predecessor of a held event was published, if that is earlier
+	 * than assumed. The time decides whether a new cursor reports the predecessor.
+	 */
+	void backdate(long sequence, PublicationTime previousAt, long now) {
+		Held known = this.held.get(sequence);
+		if (this.position == UNKNOWN && known != null) {
+			hold(sequence, new Held(known.previousAt.earliest(previousAt), known.bytes, known.delivery), now);
+		}
+	}
+
+	/**
 	 * Waits for the events up to a sequence, as if their successor had arrived.
 	 * @param lastAt when the event with that sequence was published
 	 * @param seriesAt when the first event of the series was published

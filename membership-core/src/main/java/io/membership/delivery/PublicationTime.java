@@ -20,6 +20,11 @@ record PublicationTime(long stated, long latest) {
 		return new PublicationTime(this.stated - interval, this.latest - interval);
 	}
 
+	/** Combines two statements about one event. Each lacks the time in a queue. */
+	PublicationTime earliest(PublicationTime other) {
+		return new PublicationTime(Math.min(this.stated, other.stated), Math.min(this.latest, other.latest));
+	}
+
 	/**
 	 * Returns a time that precedes the start only if that is certain, because such an
 	 * event is skipped without a report.

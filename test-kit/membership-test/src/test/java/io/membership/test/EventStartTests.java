@@ -42,6 +42,46 @@ class EventStartTests {
 		assertThat(newcomer.missed).isZero();
 	}
 
+	/** The later event waits in the socket, and only an offer shows for how long. */
+	@Test
+	void pausedNewMemberAwaitsNoEarlierEventOfAStoppedPublisher() {
+		Node publisher = this.cluster.join();
+		publisher.publish(1, SMALL);
+		this.cluster.run(100);
+		Node newcomer = this.cluster.start(MembershipTransport.AUTO);
+		this.cluster.run(500);
+		newcomer.host.freeze();
+		this.cluster.run(100);
+		publisher.publish(1, SMALL);
+		publisher.stop();
+		this.cluster.run(3000);
+		newcomer.host.thaw();
+		this.cluster.run(5000);
+		assertThat(newcomer.receivedFrom(publisher)).containsExactly(2L);
+		this.cluster.run(40_000);
+		assertThat(newcomer.missed).isZero();
+	}
+
+	@Test
+	void pausedNewMemberReportsALostEventThatFollowsItsStart() {
+		Node publisher = this.cluster.join();
+		Node newcomer = this.cluster.start(MembershipTransport.AUTO);
+		this.cluster.run(1500);
+		publisher.isolate();
+		publisher.publish(1, SMALL);
+		this.cluster.run(50);
+		this.cluster.network.heal();
+		newcomer.host.freeze();
+		publisher.publish(1, SMALL);
+		this.cluster.run(20);
+		publisher.membership.crash();
+		this.cluster.run(3000);
+		newcomer.host.thaw();
+		this.cluster.run(40_000);
+		assertThat(newcomer.receivedFrom(publisher)).containsExactly(2L);
+		assertThat(newcomer.missed).isOne();
+	}
+
 	@Test
 	void memberRefusesTheRequestsOfAPublisherThatIsNoLongerAllowed() {
 		Node member = this.cluster.join();
