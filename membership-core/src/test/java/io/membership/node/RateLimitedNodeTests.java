@@ -104,8 +104,9 @@ class RateLimitedNodeTests {
 		flood();
 		try (Membership peer = builder().start()) {
 			assertThat(canReachNode(peer)).isTrue();
+			// The flood can make the peer use TCP, and its stop can then fail a packet
+			assertThat(this.dropped).containsOnlyKeys(DropReason.MALFORMED);
 		}
-		assertThat(this.dropped).containsOnlyKeys(DropReason.MALFORMED);
 	}
 
 	/**
