@@ -3,6 +3,7 @@ package io.membership.test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 import io.membership.MembershipOptions;
 import io.membership.Ownership;
@@ -85,6 +86,37 @@ class HoldValidityTests {
 			.isTrue();
 		assertThat(minority.isValid()).isFalse();
 		assertThat(majority.isValid()).isTrue();
+	}
+
+	@Test
+	void briefSuspicionThatCostsTheQuorumLeavesAHoldValid() {
+		Ownership.Hold hold = loseQuorumBySuspicion();
+		this.cluster.instances.get(1).host.thaw();
+		this.network.run(PERIOD.multipliedBy(8));
+		assertThat(hold.isValid()).isTrue();
+	}
+
+	@Test
+	void lastingSuspicionThatCostsTheQuorumInvalidatesAHold() {
+		Ownership.Hold hold = loseQuorumBySuspicion();
+		this.network.run(SUSPECT_TIMEOUT.plus(PERIOD.dividedBy(2)));
+		assertThat(hold.isValid()).isFalse();
+	}
+
+	/** Freezes the second member, and returns a hold of the first, which suspects it. */
+	private Ownership.Hold loseQuorumBySuspicion() {
+		this.cluster.form(3).instances.forEach((instance) -> instance.job().setMinimumMembers(2));
+		this.cluster.instances.getLast().host.freeze();
+		this.network.run(PERIOD.multipliedBy(20));
+		Instance owner = this.cluster.instances.getFirst();
+		Instance lagging = this.cluster.instances.get(1);
+		Ownership.Hold hold = holdOn(owner);
+		String key = keyOf(owner);
+		CompletableFuture<?> ack = owner.node.probeUri(lagging.node.myself().uri());
+		assertThat(this.network.runUntil(ack::isDone, PERIOD)).isTrue();
+		lagging.host.freeze();
+		assertThat(this.network.runUntil(() -> !owner.job().isMine(key), SUSPECT_TIMEOUT)).isTrue();
+		return hold;
 	}
 
 	@Test
