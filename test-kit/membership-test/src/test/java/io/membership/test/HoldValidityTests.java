@@ -10,6 +10,8 @@ import io.membership.Ownership;
 import io.membership.test.HandoverCluster.Instance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.membership.test.TestSeeds.vary;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -103,6 +105,27 @@ class HoldValidityTests {
 		assertThat(hold.isValid()).isFalse();
 	}
 
+	/**
+	 * A quorum check ends every two periods, so its end can be in time for only one of
+	 * these timeouts.
+	 */
+	@ParameterizedTest
+	@ValueSource(ints = { 5, 6 })
+	void holdIsInvalidHalfAPeriodAfterTheLastAckExpires(int suspectPeriods) {
+		Duration timeout = PERIOD.multipliedBy(suspectPeriods);
+		this.cluster.settings = (builder) -> builder
+			.options(MembershipOptions.DEFAULTS.toBuilder().suspectTimeout(timeout).build());
+		this.cluster.form(3).instances.forEach((instance) -> instance.job().setMinimumMembers(2));
+		Instance isolated = this.cluster.instances.getLast();
+		Ownership.Hold hold = holdOn(isolated);
+		awaitAck(isolated, this.cluster.instances.getFirst());
+		this.network.isolate(List.of(isolated.host));
+		this.network.run(timeout.minusMillis(10));
+		assertThat(hold.isValid()).isTrue();
+		this.network.run(PERIOD.dividedBy(2).plusMillis(20));
+		assertThat(hold.isValid()).isFalse();
+	}
+
 	/** Freezes the second member, and returns a hold of the first, which suspects it. */
 	private Ownership.Hold loseQuorumBySuspicion() {
 		this.cluster.form(3).instances.forEach((instance) -> instance.job().setMinimumMembers(2));
@@ -112,8 +135,7 @@ class HoldValidityTests {
 		Instance lagging = this.cluster.instances.get(1);
 		Ownership.Hold hold = holdOn(owner);
 		String key = keyOf(owner);
-		CompletableFuture<?> ack = owner.node.probeUri(lagging.node.myself().uri());
-		assertThat(this.network.runUntil(ack::isDone, PERIOD)).isTrue();
+		awaitAck(owner, lagging);
 		lagging.host.freeze();
 		assertThat(this.network.runUntil(() -> !owner.job().isMine(key), SUSPECT_TIMEOUT)).isTrue();
 		return hold;
@@ -136,6 +158,11 @@ class HoldValidityTests {
 		Ownership.Hold hold = holdOn(owner);
 		owner.node.crash();
 		assertThat(hold.isValid()).isFalse();
+	}
+
+	private void awaitAck(Instance sender, Instance target) {
+		CompletableFuture<?> ack = sender.node.probeUri(target.uri());
+		assertThat(this.network.runUntil(ack::isDone, PERIOD)).isTrue();
 	}
 
 	private static Ownership.Hold holdOn(Instance owner) {
