@@ -82,12 +82,23 @@ class HoldValidityTests {
 		Ownership.Hold majority = holdOn(this.cluster.instances.getFirst());
 		String key = keyOf(isolated);
 		this.network.isolate(List.of(isolated.host));
-		assertThat(this.network.runUntil(
-				() -> this.cluster.instances.subList(0, 2).stream().anyMatch((other) -> other.job().isMine(key)),
-				PERIOD.multipliedBy(30)))
-			.isTrue();
+		awaitTakeoverByMajority(key);
 		assertThat(minority.isValid()).isFalse();
 		assertThat(majority.isValid()).isTrue();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 2800 })
+	void minorityThatWithdrawsLosesItsHoldsBeforeTheMajorityTakesTheKeys(int delayMillis) {
+		this.cluster.form(3).instances.forEach((instance) -> instance.job().setMinimumMembers(2));
+		Instance isolated = this.cluster.instances.getLast();
+		Ownership.Hold hold = holdOn(isolated);
+		String key = keyOf(isolated);
+		this.network.isolate(List.of(isolated.host));
+		this.network.run(Duration.ofMillis(delayMillis));
+		isolated.job().withdraw();
+		awaitTakeoverByMajority(key);
+		assertThat(hold.isValid()).isFalse();
 	}
 
 	@Test
@@ -158,6 +169,13 @@ class HoldValidityTests {
 		Ownership.Hold hold = holdOn(owner);
 		owner.node.crash();
 		assertThat(hold.isValid()).isFalse();
+	}
+
+	private void awaitTakeoverByMajority(String key) {
+		assertThat(this.network.runUntil(
+				() -> this.cluster.instances.subList(0, 2).stream().anyMatch((other) -> other.job().isMine(key)),
+				PERIOD.multipliedBy(30)))
+			.isTrue();
 	}
 
 	private void awaitAck(Instance sender, Instance target) {
