@@ -119,7 +119,7 @@ final class HandoverProtocol {
 				.filter((peer) -> this.protocol.isSupportedBy(peer, Message.Capability.VIEW_DIGEST))
 				.toList();
 			if (!peers.isEmpty()) {
-				this.protocol.greet(peers.get(this.environment.random().nextInt(peers.size())));
+				this.protocol.contact(peers.get(this.environment.random().nextInt(peers.size())));
 			}
 		}
 		wakeAt(this.nextListRequestNanos);

@@ -214,7 +214,7 @@ class CapabilitiesTests {
 		FakePeer peer = this.cluster.peer(9);
 		peer.gossip(node.uri(), peer.alive(1));
 		run(1);
-		node.protocol().greet(peer.uri());
+		node.protocol().contact(peer.uri());
 		run(1);
 		return peer;
 	}
@@ -237,7 +237,7 @@ class CapabilitiesTests {
 	}
 
 	private ProbeData lastPing(VirtualNode node, FakePeer peer) {
-		node.protocol().greet(peer.uri());
+		node.protocol().contact(peer.uri());
 		run(1);
 		return peer.last(Message.Ping.class).data();
 	}

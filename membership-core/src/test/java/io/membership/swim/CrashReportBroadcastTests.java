@@ -107,7 +107,7 @@ class CrashReportBroadcastTests {
 		begin();
 		MemberUri member = next().uri();
 		this.parts.table().updateFlags(member, (notes) -> notes.setLifelineBroken(true));
-		this.node.protocol().greet(member);
+		this.node.protocol().contact(member);
 		this.cluster.advance(ROUND);
 		assertThat(this.parts.table().flags(member).isLifelineBroken()).isFalse();
 	}

@@ -73,7 +73,7 @@ class FinalPingSenderTests {
 		reportCrash();
 		this.cluster.advance(MOMENT);
 		this.target.answering();
-		this.cluster.node.protocol().greet(this.target.uri());
+		this.cluster.node.protocol().contact(this.target.uri());
 		this.cluster.advance(Duration.ofMinutes(1));
 		assertThat(this.cluster.history(this.target)).containsExactly(MemberStatus.ALIVE);
 	}

@@ -354,7 +354,7 @@ class RangePushPullTests {
 							.toArray(Rumor[]::new));
 			}
 			run(1);
-			node().protocol().greet(peer().uri());
+			node().protocol().contact(peer().uri());
 			run(1);
 			Message.Ping ping = peer().last(Message.Ping.class);
 			ProbeData data = ping.data();

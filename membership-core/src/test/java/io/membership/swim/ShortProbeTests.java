@@ -297,7 +297,7 @@ class ShortProbeTests {
 			run(1);
 			exhaustRumors();
 			other.ping(node().uri());
-			node().protocol().greet(peer().uri());
+			node().protocol().contact(peer().uri());
 			run(1);
 			assertThat(urisOf(other.last(Message.Ack.class).rumors())).contains(uri(5), uri(6), peer().uri());
 			assertThat(urisOf(peer().last(Message.Ping.class).rumors())).containsExactly(peer().uri(), node().uri());

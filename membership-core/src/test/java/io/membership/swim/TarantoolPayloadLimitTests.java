@@ -128,7 +128,7 @@ class TarantoolPayloadLimitTests {
 		this.tarantool.gossip(uri(1), rumor(uri(2), ALIVE, 1, payloadOfSize(tarantoolBytes)));
 		this.java.gossip(uri(1), SwimTestData.aliveJavaMember(3));
 		this.cluster.advance(Duration.ofSeconds(5));
-		this.node.protocol().greet(uri(2));
+		this.node.protocol().contact(uri(2));
 		this.cluster.advance(MOMENT);
 		this.tarantool.clearReceived();
 		this.node.protocol().setPayload(Map.of("p", "x".repeat(ownBytes)));

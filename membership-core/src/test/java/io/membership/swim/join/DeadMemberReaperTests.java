@@ -263,7 +263,7 @@ class DeadMemberReaperTests {
 		@Test
 		void receivesADeadRumorWhenContacted() {
 			reapPeer(MemberStatus.DEAD, 5);
-			node().protocol().greet(peerUri());
+			node().protocol().contact(peerUri());
 			run(Duration.ofMillis(1));
 			assertThat(DeadMemberReaperTests.this.peer.last(Message.Ping.class).rumors()).first()
 				.isEqualTo(rumor(peerUri(), MemberStatus.DEAD, 5));

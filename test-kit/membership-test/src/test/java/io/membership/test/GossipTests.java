@@ -63,7 +63,7 @@ class GossipTests {
 		IntStream.rangeClosed(1, 15).forEach((member) -> cluster.start(member, 1));
 		IntStream.rangeClosed(16, 30).forEach((member) -> cluster.start(member, 16));
 		cluster.run(SECOND.multipliedBy(20));
-		cluster.call(1, (protocol) -> protocol.greet(cluster.uri(16)));
+		cluster.call(1, (protocol) -> protocol.contact(cluster.uri(16)));
 		cluster.runUntil(both(allSeeAll(), viewsAreEqual())).within(SECOND.multipliedBy(5));
 	}
 

@@ -73,7 +73,7 @@ class PacketReplayProtectionTests {
 	void replayedSelfPingsAreNotMistakenForADuplicateUri() {
 		SimulatedMesh cluster = cluster(3);
 		for (int i = 0; i < 10; i++) {
-			cluster.call(RECORDED, (protocol) -> protocol.greet(cluster.uri(RECORDED))).run(SECOND);
+			cluster.call(RECORDED, (protocol) -> protocol.contact(cluster.uri(RECORDED))).run(SECOND);
 		}
 		List<Runnable> recorded = List.copyOf(this.recording);
 		cluster.crash(RECORDED).restart(RECORDED).run(SECOND);
