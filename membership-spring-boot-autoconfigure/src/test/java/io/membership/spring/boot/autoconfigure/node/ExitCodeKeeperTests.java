@@ -1,7 +1,6 @@
 package io.membership.spring.boot.autoconfigure.node;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.membership.MemberPayloadChangedEvent;
 import io.membership.Membership;
+import io.membership.spring.boot.autoconfigure.FinishedJvm;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,19 +72,8 @@ class ExitCodeKeeperTests {
 	@Test
 	@Tag("slow")
 	void processEndsWithTheListenersExitCode(@TempDir Path directory) throws IOException, InterruptedException {
-		Path log = directory.resolve("log");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Application.class.getName())
-			.redirectErrorStream(true)
-			.redirectOutput(log.toFile())
-			.start();
-		try {
-			assertThat(process.waitFor(Duration.ofMinutes(2))).isTrue();
-			assertThat(process.exitValue()).as(Files.readString(log)).isEqualTo(4);
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		FinishedJvm jvm = FinishedJvm.run(Application.class, directory);
+		assertThat(jvm.exitCode()).as(jvm.output()).isEqualTo(4);
 	}
 
 	private Set<Thread> newKeepers() {

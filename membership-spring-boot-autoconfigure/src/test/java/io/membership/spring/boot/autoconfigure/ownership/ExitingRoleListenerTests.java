@@ -1,11 +1,10 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
+import io.membership.spring.boot.autoconfigure.FinishedJvm;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,19 +19,7 @@ class ExitingRoleListenerTests {
 	@Test
 	void listenerThatExitsDuringAShutdownDoesNotKeepTheRole(@TempDir Path directory)
 			throws IOException, InterruptedException {
-		Path log = directory.resolve("log");
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Application.class.getName())
-			.redirectErrorStream(true)
-			.redirectOutput(log.toFile())
-			.start();
-		try {
-			assertThat(process.waitFor(Duration.ofMinutes(2))).isTrue();
-			assertThat(Files.readString(log)).contains("steps=[" + RoleCandidate.RELEASED);
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		assertThat(FinishedJvm.run(Application.class, directory).output()).contains("steps=[" + RoleCandidate.RELEASED);
 	}
 
 	/** Its listener exits only after the shutdown hook has stopped the role. */
