@@ -26,6 +26,10 @@ final class RecentAcks {
 		this.times.putLast(member, nowNanos);
 	}
 
+	void clear() {
+		this.times.clear();
+	}
+
 	Stream<MemberUri> membersAfter(long nanos) {
 		return this.times.entrySet().stream().filter((ack) -> ack.getValue() - nanos > 0).map(Map.Entry::getKey);
 	}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
+import io.membership.MembershipExtension;
 import io.membership.MembershipOptions;
 import io.membership.Ownership;
 import io.membership.test.HandoverCluster.Instance;
@@ -134,6 +135,31 @@ class HoldValidityTests {
 		this.network.run(timeout.minusMillis(10));
 		assertThat(hold.isValid()).isTrue();
 		this.network.run(PERIOD.dividedBy(2).plusMillis(20));
+		assertThat(hold.isValid()).isFalse();
+	}
+
+	/** The others take the keys of a member that has left without any wait. */
+	@Test
+	void acksFromBeforeARestartKeepNoHoldValid() {
+		MembershipOptions options = MembershipOptions.builder().suspectTimeout(Duration.ofSeconds(10)).build();
+		// The restarted member awaits no answer from members without this extension
+		List<MembershipExtension> extensions = MembershipOptions.ALL_EXTENSIONS.stream()
+			.filter((extension) -> extension != MembershipExtension.GOSSIP)
+			.toList();
+		this.cluster.settings = (builder) -> builder.options(options.toBuilder().extensions(extensions).build());
+		Instance seed = this.cluster.form(4).instances.getFirst();
+		this.cluster.settings = (builder) -> builder.options(options);
+		Instance restarting = this.cluster.form(1).instances.getLast();
+		this.cluster.instances.forEach((instance) -> instance.job().setMinimumMembers(3));
+		awaitAck(restarting, this.cluster.instances.get(1));
+		String key = keyOf(restarting);
+		restarting.node.leave();
+		this.network.run(PERIOD);
+		this.network.isolate(List.of(seed.host, restarting.host));
+		restarting.node.start();
+		assertThat(this.network.runUntil(() -> restarting.job().isMine(key), SUSPECT_TIMEOUT)).isTrue();
+		Ownership.Hold hold = holdOn(restarting);
+		assertThat(this.network.runUntil(() -> !restarting.job().isMine(key), SUSPECT_TIMEOUT)).isTrue();
 		assertThat(hold.isValid()).isFalse();
 	}
 
