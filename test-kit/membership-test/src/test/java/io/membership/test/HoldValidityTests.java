@@ -157,9 +157,10 @@ class HoldValidityTests {
 		this.network.run(PERIOD);
 		this.network.isolate(List.of(seed.host, restarting.host));
 		restarting.node.start();
-		assertThat(this.network.runUntil(() -> restarting.job().isMine(key), SUSPECT_TIMEOUT)).isTrue();
+		assertThat(this.network.runUntil(() -> restarting.job().isMine(key), options.suspectTimeout())).isTrue();
 		Ownership.Hold hold = holdOn(restarting);
-		assertThat(this.network.runUntil(() -> !restarting.job().isMine(key), SUSPECT_TIMEOUT)).isTrue();
+		assertThat(this.network.runUntil(() -> !restarting.job().isMine(key), options.suspectTimeout())).isTrue();
+		this.network.run(PERIOD.dividedBy(2));
 		assertThat(hold.isValid()).isFalse();
 	}
 
