@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.deployment;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,10 +62,21 @@ final class Ledger {
 
 	/** Returns the latest instance with this HTTP address or member URI. */
 	String instanceAt(String address) {
+		return instanceAt(address, Integer.MAX_VALUE);
+	}
+
+	/**
+	 * Returns the instance that had this HTTP address or member URI at a position. A
+	 * later instance can get the same port, and the first can serve before it reports its
+	 * readiness.
+	 */
+	String instanceAt(String address, int position) {
 		return all(Kind.READY).stream()
 			.filter((line) -> line.entry().subject().equals(address) || line.entry().detail().equals(address))
+			.sorted(Comparator.comparingInt(Line::position))
+			.reduce((earlier, later) -> (later.position() < position) ? later : earlier)
 			.map(Line::instance)
-			.reduce(address, (_, later) -> later);
+			.orElse(address);
 	}
 
 	private Map<String, List<Line>> bySubject(Kind kind) {

@@ -43,8 +43,7 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 	List<String> checkCalls(int first, int last) {
 		Map<String, Integer> firstCalls = new HashMap<>(Map.of(ForkedDeployment.CALLER, -JOINING_CALLS));
 		for (Line route : this.ledger.all(Kind.ROUTED)) {
-			firstCalls.merge(this.ledger.instanceAt(route.entry().detail()), Integer.valueOf(route.entry().subject()),
-					Math::min);
+			firstCalls.merge(serverOf(route), Integer.valueOf(route.entry().subject()), Math::min);
 		}
 		List<String> violations = new ArrayList<>();
 		for (String receiver : this.receivers) {
@@ -69,7 +68,11 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 
 	private String serverOf(int call) {
 		List<Line> routes = this.ledger.about(Kind.ROUTED, call);
-		return routes.isEmpty() ? "no instance" : this.ledger.instanceAt(routes.get(0).entry().detail());
+		return routes.isEmpty() ? "no instance" : serverOf(routes.getFirst());
+	}
+
+	private String serverOf(Line route) {
+		return this.ledger.instanceAt(route.entry().detail(), route.position());
 	}
 
 	private List<String> checkCall(int call, String server, Map<String, Integer> firstCalls) {
@@ -95,7 +98,7 @@ record LedgerRules(Ledger ledger, List<String> receivers, Set<String> killed) {
 		}
 		for (Line line : this.ledger.about(Kind.UNANSWERED, call)) {
 			String[] memberAndReason = line.entry().detail().split(" ", 2);
-			String member = this.ledger.instanceAt(memberAndReason[0]);
+			String member = this.ledger.instanceAt(memberAndReason[0], line.position());
 			if (!this.killed.contains(member)) {
 				violations.add("the request to " + member + " failed with " + memberAndReason[1]);
 			}

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests the bound of {@link LedgerRules} on repeated evictions. */
+/** Tests for {@link LedgerRules}. */
 class LedgerRulesTests {
 
 	private static final String RECEIVER = ForkedDeployment.CALLER;
@@ -78,6 +78,15 @@ class LedgerRulesTests {
 		evict(IntStream.rangeClosed(1, calls).toArray());
 		evict(IntStream.rangeClosed(1, repeated).toArray());
 		assertThat(violations()).hasSize(violations);
+	}
+
+	@Test
+	void instanceThatReusesAPortHasNotServedTheEarlierCalls() {
+		this.ledger.add("former", new Entry(Kind.READY, "host:1", "host:2"));
+		serve("host:1", 1);
+		this.ledger.add("later", new Entry(Kind.READY, "host:3", "host:1"));
+		assertThat(violations())
+			.containsExactly("call 1 to former: " + RECEIVER + " has received its EVICTION 0 times");
 	}
 
 	private void serve(String server, int... calls) {
