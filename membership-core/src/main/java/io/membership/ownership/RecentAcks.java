@@ -9,7 +9,7 @@ import io.membership.MemberUri;
 
 /**
  * The members that have recently acknowledged a ping, and so were receiving this node's
- * packets. Confined to the protocol thread.
+ * packets. Confined to the protocol thread while the node runs.
  */
 final class RecentAcks {
 

@@ -138,7 +138,7 @@ class HoldValidityTests {
 		assertThat(hold.isValid()).isFalse();
 	}
 
-	/** The others take the keys of a member that has left without any wait. */
+	/** After a leave, the others take the keys without awaiting the timeout. */
 	@Test
 	void acksFromBeforeARestartKeepNoHoldValid() {
 		MembershipOptions options = MembershipOptions.builder().suspectTimeout(Duration.ofSeconds(10)).build();
