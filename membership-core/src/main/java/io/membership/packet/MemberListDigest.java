@@ -167,10 +167,6 @@ public final class MemberListDigest {
 			return new Range(first * width, end * width - 1);
 		}
 
-		public boolean contains(long hash) {
-			return Long.compareUnsigned(this.from, hash) <= 0 && Long.compareUnsigned(hash, this.to) <= 0;
-		}
-
 	}
 
 }

@@ -45,7 +45,7 @@ class MemberListDigestRangeTests {
 		for (int part = 0; part < parts; part++) {
 			Range range = Range.ofBuckets(part, part + 1, parts);
 			view.within(range).forEach((entry) -> {
-				assertThat(range.contains(entry.hash())).isTrue();
+				assertThat(contains(range, entry.hash())).isTrue();
 				members.add(entry.known());
 			});
 		}
@@ -83,7 +83,7 @@ class MemberListDigestRangeTests {
 		changed.apply(rumor(uri(7), MemberStatus.ALIVE, 2), EVIDENCE);
 		List<Range> differences = this.table.gossipSnapshot().differences(changed.gossipSnapshot().digests(16));
 		assertThat(differences).singleElement()
-			.satisfies((range) -> assertThat(range.contains(MemberListDigest.hash(uri(7)))).isTrue())
+			.satisfies((range) -> assertThat(contains(range, MemberListDigest.hash(uri(7)))).isTrue())
 			.isEqualTo(new Range(differences.get(0).from(), differences.get(0).from() + (1L << 60) - 1));
 	}
 
@@ -107,7 +107,7 @@ class MemberListDigestRangeTests {
 		List<Range> differences = this.table.gossipSnapshot().differences(changed.gossipSnapshot().digests(64));
 		assertThat(changes).hasSize(9)
 			.allSatisfy(
-					(uri) -> assertThat(differences).filteredOn((range) -> range.contains(MemberListDigest.hash(uri)))
+					(uri) -> assertThat(differences).filteredOn((range) -> contains(range, MemberListDigest.hash(uri)))
 						.hasSize(1));
 		assertThat(differences).hasSizeGreaterThan(1);
 	}
@@ -126,6 +126,10 @@ class MemberListDigestRangeTests {
 			table.apply(alive(i), EVIDENCE);
 		}
 		return table;
+	}
+
+	private static boolean contains(MemberListDigest.Range range, long hash) {
+		return Long.compareUnsigned(range.from(), hash) <= 0 && Long.compareUnsigned(hash, range.to()) <= 0;
 	}
 
 }

@@ -267,12 +267,12 @@ class NegativeAcksTests {
 			awaitIndirectProbes(indirectProbers);
 			indirectProbers.forEach(NegativeAcksTests.this::nack);
 			cluster().advance(Duration.ofMillis(100));
-			long before = node().parts().table().suspicionOf(target().uri()).timeoutStartNanos();
+			Duration before = node().parts().table().suspicionOf(target().uri()).silence();
 			target().ack(node().uri(), requests(indirectProbers.get(0)).get(0).data());
 			cluster().advance(MOMENT);
 			assertThat(node().environment().counts().probed()).last().isEqualTo(ProbeOutcome.INDIRECT);
-			assertThat(node().parts().table().suspicionOf(target().uri()).timeoutStartNanos() - before)
-				.isGreaterThan(Duration.ofMillis(90).toNanos());
+			assertThat(node().parts().table().suspicionOf(target().uri()).silence())
+				.isLessThan(before.plus(MOMENT).minusMillis(90));
 		}
 
 		/**

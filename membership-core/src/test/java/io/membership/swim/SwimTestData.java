@@ -1,5 +1,6 @@
 package io.membership.swim;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -57,7 +58,7 @@ public final class SwimTestData {
 	}
 
 	public static Payload payload(String key, Object value) {
-		return EMPTY.with(key, value);
+		return EMPTY.with(Collections.singletonMap(key, value));
 	}
 
 	/**

@@ -73,11 +73,11 @@ class CanonicalMessagePackHashTests {
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
 	void changingAValueChangesTheHash(@ForAll("payloads") byte[] payload, @ForAll @Size(min = 1, max = 9) String key) {
 		EncodedPayload before = new EncodedPayload(payload);
-		Payload after = before.with("k" + key, 4711);
-		Payload later = after.with("k" + key, 4712);
+		Payload after = before.with(Map.of("k" + key, 4711));
+		Payload later = after.with(Map.of("k" + key, 4712));
 		assertThat(new HashSet<>(List.of(before.canonicalHash(), after.canonicalHash(), later.canonicalHash())))
 			.hasSize(3);
-		assertThat(later.with("k" + key, 4711).canonicalHash()).isEqualTo(after.canonicalHash());
+		assertThat(later.with(Map.of("k" + key, 4711)).canonicalHash()).isEqualTo(after.canonicalHash());
 	}
 
 	@Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)

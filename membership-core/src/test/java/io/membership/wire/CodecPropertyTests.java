@@ -3,6 +3,7 @@ package io.membership.wire;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -96,11 +97,11 @@ class CodecPropertyTests {
 
 	@Property(edgeCases = EdgeCasesMode.NONE)
 	void everyPayloadValueRoundTrips(@ForAll("strings") String key, @ForAll("values") Object value) {
-		Payload payload = EncodedPayload.EMPTY.with(key, value);
+		Payload payload = EncodedPayload.EMPTY.with(Collections.singletonMap(key, value));
 
 		assertThat(payload.toMap()).containsOnlyKeys(key).containsEntry(key, value);
-		assertThat(payload.with(key, value)).isSameAs(payload);
-		assertThat(payload.with(key, null)).isEqualTo(EncodedPayload.EMPTY);
+		assertThat(payload.with(Collections.singletonMap(key, value))).isSameAs(payload);
+		assertThat(payload.with(Collections.singletonMap(key, null))).isEqualTo(EncodedPayload.EMPTY);
 	}
 
 	@Property

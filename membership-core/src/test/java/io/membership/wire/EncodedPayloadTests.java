@@ -37,7 +37,7 @@ class EncodedPayloadTests {
 
 	@Test
 	void newEntryIsAppended() {
-		Payload payload = EncodedPayload.EMPTY.with("z", 1).with("a", "text").with("m", true);
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("z", 1)).with(Map.of("a", "text")).with(Map.of("m", true));
 
 		assertThat(encoded(payload)).isEqualTo("83a17a01a161a474657874a16dc3");
 		assertThat(payload.toMap()).containsExactly(entry("z", 1L), entry("a", "text"), entry("m", true));
@@ -45,22 +45,25 @@ class EncodedPayloadTests {
 
 	@Test
 	void updatedEntryKeepsItsPosition() {
-		Payload payload = EncodedPayload.EMPTY.with("a", 1).with("b", 2).with("a", 3);
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("a", 1)).with(Map.of("b", 2)).with(Map.of("a", 3));
 
 		assertThat(encoded(payload)).isEqualTo("82a16103a16202");
 	}
 
 	@Test
 	void nullRemovesAnEntry() {
-		Payload payload = EncodedPayload.EMPTY.with("a", 1).with("b", 2).with("a", null);
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("a", 1))
+			.with(Map.of("b", 2))
+			.with(Collections.singletonMap("a", null));
 
 		assertThat(encoded(payload)).isEqualTo("81a16202");
 	}
 
 	@Test
 	void removingTheLastEntryGivesAnEmptyArray() {
-		assertThat(EncodedPayload.EMPTY.with("a", 1).with("a", null)).isEqualTo(EncodedPayload.EMPTY);
-		assertThat(encoded(payload("81a16101").with("a", null))).isEqualTo("90");
+		assertThat(EncodedPayload.EMPTY.with(Map.of("a", 1)).with(Collections.singletonMap("a", null)))
+			.isEqualTo(EncodedPayload.EMPTY);
+		assertThat(encoded(payload("81a16101").with(Collections.singletonMap("a", null)))).isEqualTo("90");
 	}
 
 	@Test
@@ -71,33 +74,33 @@ class EncodedPayloadTests {
 		Map<String, Object> otherOrder = new LinkedHashMap<>();
 		otherOrder.put("y", null);
 		otherOrder.put("x", 1L);
-		Payload payload = EncodedPayload.EMPTY.with("int", 1)
-			.with("list", List.of(1, "a"))
-			.with("map", oneOrder)
-			.with("bin", new byte[] { 1 });
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("int", 1))
+			.with(Map.of("list", List.of(1, "a")))
+			.with(Map.of("map", oneOrder))
+			.with(Map.of("bin", new byte[] { 1 }));
 
-		assertThat(payload.with("int", 1L)).isSameAs(payload);
-		assertThat(payload.with("list", new ArrayList<>(List.of(1L, "a")))).isSameAs(payload);
-		assertThat(payload.with("map", otherOrder)).isSameAs(payload);
-		assertThat(payload.with("bin", Binary.of(new byte[] { 1 }))).isSameAs(payload);
-		assertThat(payload.with("missing", null)).isSameAs(payload);
-		assertThat(EncodedPayload.EMPTY.with("missing", null)).isSameAs(EncodedPayload.EMPTY);
+		assertThat(payload.with(Map.of("int", 1L))).isSameAs(payload);
+		assertThat(payload.with(Map.of("list", new ArrayList<>(List.of(1L, "a"))))).isSameAs(payload);
+		assertThat(payload.with(Map.of("map", otherOrder))).isSameAs(payload);
+		assertThat(payload.with(Map.of("bin", Binary.of(new byte[] { 1 })))).isSameAs(payload);
+		assertThat(payload.with(Collections.singletonMap("missing", null))).isSameAs(payload);
+		assertThat(EncodedPayload.EMPTY.with(Collections.singletonMap("missing", null))).isSameAs(EncodedPayload.EMPTY);
 	}
 
 	@Test
 	void anotherTypeIsAChange() {
-		Payload payload = EncodedPayload.EMPTY.with("k", 1);
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("k", 1));
 
 		for (Object value : List.of(1.0, "1", true, new BigDecimal("1"))) {
-			assertThat(payload.with("k", value)).isNotEqualTo(payload);
+			assertThat(payload.with(Collections.singletonMap("k", value))).isNotEqualTo(payload);
 		}
 	}
 
 	@Test
 	void theOriginalDoesNotChange() {
-		Payload payload = EncodedPayload.EMPTY.with("a", 1);
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("a", 1));
 
-		payload.with("a", 2).with("b", 3);
+		payload.with(Map.of("a", 2)).with(Map.of("b", 3));
 
 		assertThat(payload.toMap()).containsExactly(entry("a", 1L));
 	}
@@ -106,7 +109,7 @@ class EncodedPayloadTests {
 	void laterMutationByTheCallerHasNoEffect() {
 		List<Object> list = new ArrayList<>(List.of(1));
 		byte[] bytes = { 1 };
-		Payload payload = EncodedPayload.EMPTY.with("list", list).with("bytes", bytes);
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("list", list)).with(Map.of("bytes", bytes));
 
 		list.add(2);
 		bytes[0] = 2;
@@ -141,9 +144,9 @@ class EncodedPayloadTests {
 	void aChangedArrayBecomesAMapWithItsIndicesAsKeys() {
 		Payload payload = payload("92 a161 a162");
 
-		assertThat(encoded(payload.with("x", 3))).isEqualTo("8301a16102a162a17803");
-		assertThat(encoded(payload.with("1", null))).isEqualTo("8102a162");
-		assertThat(payload.with("1", "a")).isSameAs(payload);
+		assertThat(encoded(payload.with(Map.of("x", 3)))).isEqualTo("8301a16102a162a17803");
+		assertThat(encoded(payload.with(Collections.singletonMap("1", null)))).isEqualTo("8102a162");
+		assertThat(payload.with(Map.of("1", "a"))).isSameAs(payload);
 	}
 
 	@Test
@@ -164,13 +167,13 @@ class EncodedPayloadTests {
 	void otherEntriesKeepTheirBytes() {
 		Payload payload = payload("83 01 ca3fc00000 a161 cf0000000000000005 a162 02");
 
-		assertThat(encoded(payload.with("b", 3))).isEqualTo("8301ca3fc00000a161cf0000000000000005a16203");
+		assertThat(encoded(payload.with(Map.of("b", 3)))).isEqualTo("8301ca3fc00000a161cf0000000000000005a16203");
 	}
 
 	@Test
 	void lastDuplicateKeyWins() {
 		assertThat(payload("82 a161 01 a161 02").toMap()).containsExactly(entry("a", 2L));
-		assertThat(encoded(payload("82 a161 01 a161 02").with("b", 3))).isEqualTo("82a16102a16203");
+		assertThat(encoded(payload("82 a161 01 a161 02").with(Map.of("b", 3)))).isEqualTo("82a16102a16203");
 	}
 
 	@Test
@@ -183,14 +186,14 @@ class EncodedPayloadTests {
 	@Test
 	void exceptionNamesThePathAndTheType() {
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> EncodedPayload.EMPTY.with("config",
-					Map.of("owners", List.of("a", Map.of("since", new Object())))))
+			.isThrownBy(() -> EncodedPayload.EMPTY
+				.with(Map.of("config", Map.of("owners", List.of("a", Map.of("since", new Object()))))))
 			.withMessage("payload[config][owners][1][since] is of type java.lang.Object, which cannot be sent");
 	}
 
 	@Test
 	void keyWithAnUnpairedSurrogateIsRejected() {
-		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("\ud800", 1));
+		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("\ud800", 1)));
 	}
 
 	@Test

@@ -45,11 +45,11 @@ class PayloadValueTests {
 	@ParameterizedTest
 	@MethodSource("values")
 	void valueHasOneEncodingAndRoundTrips(Object value, String encoded, Object decoded) {
-		Payload payload = EncodedPayload.EMPTY.with("k", value);
+		Payload payload = EncodedPayload.EMPTY.with(Collections.singletonMap("k", value));
 
 		assertThat(payload).isEqualTo(new EncodedPayload(pack(hex("81a16b" + encoded))));
 		assertThat(payload.toMap().get("k")).isEqualTo(decoded);
-		assertThat(payload.with("k", decoded)).isSameAs(payload);
+		assertThat(payload.with(Collections.singletonMap("k", decoded))).isSameAs(payload);
 	}
 
 	static Stream<Arguments> values() {
@@ -129,7 +129,7 @@ class PayloadValueTests {
 
 		assertRejected(datetime, "payload[k] is of extension type 4, which not every member can read");
 		assertRejected(List.of(datetime), "payload[k][0] is of extension type 4, which not every member can read");
-		assertThat(EncodedPayload.EMPTY.with("k", datetime.toByteArray()).toMap()).containsEntry("k",
+		assertThat(EncodedPayload.EMPTY.with(Map.of("k", datetime.toByteArray())).toMap()).containsEntry("k",
 				binary("002f685900000000"));
 	}
 
@@ -156,7 +156,7 @@ class PayloadValueTests {
 	@Test
 	void uuidOfTheReservedVariantIsRejected() {
 		UUID last = UUID.fromString("ffffffff-ffff-ffff-dfff-ffffffffffff");
-		assertThat(EncodedPayload.EMPTY.with("k", last).toMap()).containsEntry("k", last);
+		assertThat(EncodedPayload.EMPTY.with(Map.of("k", last)).toMap()).containsEntry("k", last);
 
 		assertRejected(UUID.fromString("00000000-0000-0000-e000-000000000000"),
 				"payload[k] is a UUID of a reserved variant, which Tarantool does not support");
@@ -185,7 +185,7 @@ class PayloadValueTests {
 
 	@Test
 	void valueAtTheDepthLimitRoundTripsInEveryMessage() {
-		Payload payload = EncodedPayload.EMPTY.with("k", nested(96));
+		Payload payload = EncodedPayload.EMPTY.with(Map.of("k", nested(96)));
 
 		List<Rumor> rumors = List.of(new Rumor(TestPackets.SENDER_URI, MemberStatus.ALIVE, 1, payload, 0));
 		for (Message message : List.of(new Message.Leave(TestPackets.SENDER_URI, rumors),
@@ -198,14 +198,14 @@ class PayloadValueTests {
 
 	@Test
 	void valueBeyondTheDepthLimitIsRejected() {
-		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", nested(97)))
+		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("k", nested(97))))
 			.withMessageEndingWith(" is nested too deeply: a packet cannot exceed 100 levels");
 		List<Object> cycle = new ArrayList<>();
 		cycle.add(cycle);
-		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", cycle));
+		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("k", cycle)));
 		Map<String, Object> map = new HashMap<>();
 		map.put("x", map);
-		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", map));
+		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("k", map)));
 	}
 
 	/** An application may pass a huge object by mistake. */
@@ -223,7 +223,7 @@ class PayloadValueTests {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("a", "x".repeat(40_000), "b", "x".repeat(40_000))))
 			.withMessageEndingWith(" is too large: a packet cannot exceed 65507 bytes");
-		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("x".repeat(70_000), 1))
+		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with(Map.of("x".repeat(70_000), 1)))
 			.withMessage("payload[" + "x".repeat(100) + "…] is too large: a packet cannot exceed 65507 bytes");
 	}
 
@@ -236,7 +236,8 @@ class PayloadValueTests {
 	}
 
 	private static void assertRejected(Object value, String message) {
-		assertThatIllegalArgumentException().isThrownBy(() -> EncodedPayload.EMPTY.with("k", value))
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> EncodedPayload.EMPTY.with(Collections.singletonMap("k", value)))
 			.withMessage(message);
 	}
 

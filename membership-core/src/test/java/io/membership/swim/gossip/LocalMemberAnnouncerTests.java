@@ -84,7 +84,7 @@ class LocalMemberAnnouncerTests {
 		set("k", "v");
 		set("l", 1);
 		assertThat(this.dissemination.queuedRumorAbout(SELF).rumor())
-			.isEqualTo(new Rumor(SELF, MemberStatus.ALIVE, 3, payload("k", "v").with("l", 1), 2));
+			.isEqualTo(new Rumor(SELF, MemberStatus.ALIVE, 3, payload("k", "v").with(Map.of("l", 1)), 2));
 	}
 
 	@Test

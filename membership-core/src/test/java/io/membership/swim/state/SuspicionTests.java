@@ -205,17 +205,15 @@ class SuspicionTests extends NoOpListeners {
 	@Test
 	void shortTimeoutStartsWhenTheRefusalIsConfirmed() {
 		Suspicion suspicion = begin(uris(1), NO_MEMBERS);
-		long begun = this.environment.nanoTime();
 		advanceSeconds(1);
 		confirm(uris(1), uris(1));
-		assertThat(suspicion.timeoutStartNanos()).isEqualTo(begun);
+		assertThat(suspicion.silence()).hasSeconds(1);
 		advanceSeconds(1);
-		long refused = this.environment.nanoTime();
 		confirm(uris(2), uris(2));
-		assertThat(suspicion.timeoutStartNanos()).isEqualTo(refused);
+		assertThat(suspicion.silence()).isZero();
 		advanceSeconds(1);
 		confirm(uris(4), uris(3));
-		assertThat(suspicion.timeoutStartNanos()).isEqualTo(refused);
+		assertThat(suspicion.silence()).hasSeconds(1);
 	}
 
 	@Test

@@ -265,9 +265,18 @@ class HandoverTests {
 		assertThat(KEYS).anyMatch(polling::isMine);
 	}
 
-	@Test
-	void memberWithoutTheCapabilityGetsOnePeriodAndNoClaim() {
-		this.cluster.form(2).settings = (builder) -> builder.options(MembershipOptions.REFERENCE);
+	static Stream<Named<MembershipOptions>> memberWithoutTheCapabilityGetsOnePeriodAndNoClaim() {
+		List<MembershipExtension> withoutGossip = MembershipOptions.ALL_EXTENSIONS.stream()
+			.filter((extension) -> extension != MembershipExtension.GOSSIP)
+			.toList();
+		return Stream.of(Named.of("no extensions", MembershipOptions.REFERENCE),
+				Named.of("no gossip", MembershipOptions.builder().extensions(withoutGossip).build()));
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void memberWithoutTheCapabilityGetsOnePeriodAndNoClaim(MembershipOptions options) {
+		this.cluster.form(2).settings = (builder) -> builder.options(options);
 		Instance plain = this.cluster.start();
 		this.network.run(PERIOD.multipliedBy(10));
 		this.cluster.settings = (builder) -> builder;

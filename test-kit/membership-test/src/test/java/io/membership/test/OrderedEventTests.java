@@ -487,7 +487,7 @@ class OrderedEventTests {
 		List<EventBacklog.Reservation> reservations = new ArrayList<>();
 		assertThatExceptionOfType(EventRejectedException.class).isThrownBy(() -> {
 			while (reservations.size() < 1000) {
-				reservations.add(backlog().reserve("large", LARGE));
+				reservations.add(backlog().reserve("large", LARGE, 0));
 			}
 		});
 		reservations.getFirst().add("large", LARGE);

@@ -11,6 +11,8 @@ import io.membership.spring.boot.test.cache.CachingInstance.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -257,23 +259,27 @@ class WriterCrashTests {
 	}
 
 	@Test
-	void lostLastLeaveOfAWriterOfRelease14CausesNoClear() {
+	void lastLeaveThatOnlyAMemberOfTheLatestReleaseHasReceivedCausesNoClear() {
 		CachingInstance reader = startReader();
-		CachingInstance writer = this.cluster.start(Kind.LATEST_RELEASE);
-		writer.cache("plain").evict(2);
-		stopUnnoticedBy(reader, writer);
+		this.cluster.start(Kind.LATEST_RELEASE);
+		stopUnnoticedBy(reader, startWriter("plain"));
 		assertThat(clearsOf(reader)).isZero();
 	}
 
-	@Test
-	void memberOfTheLatestReleaseClearsOnlyAfterAnOrdinaryCrash() {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void memberOfTheLatestReleaseClearsOnlyAfterACrash(boolean isFinishing) {
 		CachingInstance released = this.cluster.start(Kind.LATEST_RELEASE);
 		released.cache("plain").put(1, 1);
-		CachingInstance reader = startReader();
 		startReader();
-		stopUnnoticedBy(reader, startWriter("plain"));
+		stopUnnoticedBy(released, startWriter("plain"));
 		assertThat(released.peek("plain", 1)).isOne();
-		crash(startWriter("plain"));
+		CachingInstance writer = startWriter("plain");
+		if (isFinishing) {
+			writer.announceLeave();
+			pass(5);
+		}
+		crash(writer);
 		pass(20);
 		assertThat(released.peek("plain", 1)).isNull();
 	}

@@ -277,7 +277,7 @@ class EventDeliveryTests {
 		EventBacklog backlog = NodeEngine.of(context.getBean(Membership.class)).eventBacklog();
 		for (String text : List.of("x".repeat(60_000), "")) {
 			assertThatExceptionOfType(EventRejectedException.class)
-				.isThrownBy(() -> IntStream.range(0, 1000).forEach((_) -> backlog.reserve("other", text)));
+				.isThrownBy(() -> IntStream.range(0, 1000).forEach((_) -> backlog.reserve("other", text, 0)));
 		}
 	}
 

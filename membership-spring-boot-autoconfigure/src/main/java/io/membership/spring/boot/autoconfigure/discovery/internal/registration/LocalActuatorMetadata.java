@@ -33,10 +33,6 @@ public final class LocalActuatorMetadata {
 
 	private final boolean isNodeConfinedToLoopback;
 
-	LocalActuatorMetadata(Environment environment) {
-		this(environment, false, false);
-	}
-
 	/**
 	 * Creates an instance that reads the given environment.
 	 * @param inContainer whether the actuator runs in an external servlet container,

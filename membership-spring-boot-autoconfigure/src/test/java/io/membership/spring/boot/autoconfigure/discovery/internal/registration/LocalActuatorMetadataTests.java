@@ -30,7 +30,7 @@ class LocalActuatorMetadataTests {
 	@MethodSource
 	void publishesValuesThatDifferFromSpringBootAdminDefaults(String properties, String expected) {
 		pairs(properties).forEach(this.environment::withProperty);
-		LocalActuatorMetadata actuator = new LocalActuatorMetadata(this.environment);
+		LocalActuatorMetadata actuator = new LocalActuatorMetadata(this.environment, false, false);
 		assertThat(actuator.metadata(actuator.isServerSecure(),
 				this.environment.getProperty("server.servlet.context-path")))
 			.isEqualTo(pairs(expected));
@@ -84,15 +84,15 @@ class LocalActuatorMetadataTests {
 		this.environment.withProperty("spring.mvc.servlet.path", "/api");
 		StandardReactiveWebEnvironment reactive = new StandardReactiveWebEnvironment();
 		reactive.getPropertySources().addFirst(this.environment.getPropertySources().iterator().next());
-		assertThat(new LocalActuatorMetadata(reactive).metadata(false, "/flux"))
+		assertThat(new LocalActuatorMetadata(reactive, false, false).metadata(false, "/flux"))
 			.isEqualTo(Map.of("management.context-path", "/flux/actuator"));
 	}
 
 	@Test
 	void publishesNothingWithoutActuator() {
 		MockEnvironment bare = new MockEnvironment().withProperty("local.server.port", "8080");
-		assertThat(new LocalActuatorMetadata(bare).metadata(false, "/shop")).isEmpty();
-		assertThat(new LocalActuatorMetadata(bare).separatePort()).isNull();
+		assertThat(new LocalActuatorMetadata(bare, false, false).metadata(false, "/shop")).isEmpty();
+		assertThat(new LocalActuatorMetadata(bare, false, false).separatePort()).isNull();
 	}
 
 	private static Map<String, String> pairs(String text) {

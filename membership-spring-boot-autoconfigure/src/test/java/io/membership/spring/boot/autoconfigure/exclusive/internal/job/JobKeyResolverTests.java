@@ -125,8 +125,8 @@ class JobKeyResolverTests {
 		SessionProfile profile = new SessionProfile("a:1", 1, Set.of(JobOffer.applicationEntry(this.running)), Set.of(),
 				null);
 		return new JobKeyResolver(application, LOCK,
-				new ExclusiveTablesSnapshot(this.now, Map.of(1L, new SessionRow(1, profile, this.now, null)), Map.of(),
-						Map.of(), Map.copyOf(this.rows), List.copyOf(this.bindings.values()), Set.of()));
+				new ExclusiveTablesSnapshot(this.now, Map.of(1L, new SessionRow(1, profile, this.now, null, Map.of())),
+						Map.of(), Map.of(), Map.copyOf(this.rows), List.copyOf(this.bindings.values()), Set.of()));
 	}
 
 	private void addRow(String key, JobDefinition job) {

@@ -53,7 +53,8 @@ class JobStatusReporterTests {
 				new StoredJobState(0, 0, 0, run));
 		JobOffer offer = new JobOffer(JobDefinition.hash("key"), row.description().version(), offered.toEpochMilli());
 		SessionRow worker = new SessionRow(1,
-				new SessionProfile("worker:3301", 1, Set.of(offer.entry()), Set.of(), null), noon, null);
+				new SessionProfile("worker:3301", 1, Set.of(offer.entry()), Set.of(), null), noon, null,
+				Map.of(offer.key(), offer));
 		ExclusiveTablesSnapshot snapshot = new ExclusiveTablesSnapshot(noon + 500, Map.of(1L, worker), Map.of(),
 				Map.of(), Map.of("key", row), List.of(), Set.of());
 		JobStatusReporter reporter = new JobStatusReporter(snapshot, new InstanceNames(snapshot, 2), List.of(),

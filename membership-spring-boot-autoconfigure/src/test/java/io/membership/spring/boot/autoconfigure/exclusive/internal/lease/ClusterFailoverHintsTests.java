@@ -207,7 +207,7 @@ class ClusterFailoverHintsTests {
 		}
 
 		SessionRow session(long age) {
-			return new SessionRow(this.id, profile(), NOW - age, null);
+			return new SessionRow(this.id, profile(), NOW - age, null, Map.of());
 		}
 
 	}

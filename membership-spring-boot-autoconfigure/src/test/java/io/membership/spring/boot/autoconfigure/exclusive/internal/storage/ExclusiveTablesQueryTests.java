@@ -139,7 +139,7 @@ class ExclusiveTablesQueryTests {
 		read();
 		this.database.execute("UPDATE MEMBERSHIP_SESSION SET OFFERS = 'edited'");
 		assertThat(this.storage.renew(1, offering("a"), read().openSession(1))).isTrue();
-		assertThat(this.database.texts("SELECT OFFERS FROM MEMBERSHIP_SESSION")).containsExactly(" runs/1\na");
+		assertThat(this.database.texts("SELECT OFFERS FROM MEMBERSHIP_SESSION")).containsExactly("a");
 	}
 
 	@Test

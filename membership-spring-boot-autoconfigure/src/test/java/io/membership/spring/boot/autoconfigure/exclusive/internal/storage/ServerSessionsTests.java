@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import io.membership.spring.boot.autoconfigure.exclusive.internal.storage.ExclusiveTablesSnapshot.SessionProfile;
@@ -116,8 +117,9 @@ class ServerSessionsTests {
 	}
 
 	private void takeOver(String lockName, String reason) {
-		ServerSessions.endTransactions(this.storage, lockName, new SessionRow(1,
-				new SessionProfile("a:1", 1, Set.of(), Set.of(" connection/1 12 11 payouts"), null), RENEWED, reason));
+		ServerSessions.endTransactions(this.storage, lockName,
+				new SessionRow(1, new SessionProfile("a:1", 1, Set.of(), Set.of(" connection/1 12 11 payouts"), null),
+						RENEWED, reason, Map.of()));
 	}
 
 }
