@@ -28,6 +28,7 @@ import io.membership.spring.boot.exclusive.Heir;
 import io.membership.spring.boot.exclusive.JobRun;
 import io.membership.spring.boot.exclusive.JobStatus;
 import io.membership.spring.boot.exclusive.Lease;
+import io.membership.spring.boot.exclusive.WorkStatus;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,11 +69,6 @@ abstract class StoredTablesContract {
 	/** The trigger time of the stored run of the yearly job. */
 	private static final Instant NEW_YEAR = Instant.parse("2027-01-01T00:00:00Z");
 
-	/**
-	 * The ids of the run's connection and the dedicated one, as release 14 stored them.
-	 */
-	private static final String STORED_CONNECTIONS = " connection/1 6754 6750 payouts";
-
 	private final DatabaseVendor vendor;
 
 	private final TestDatabase database;
@@ -97,7 +93,7 @@ abstract class StoredTablesContract {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 5, 13, 14 })
+	@ValueSource(ints = { 5, 13, 14, 15 })
 	void historyListsEveryStoredRun(int release) {
 		upgradeFrom(release);
 		start(Reports.class);
@@ -117,8 +113,29 @@ abstract class StoredTablesContract {
 				Instant.parse("2027-01-05T10:33:26.280Z"), "completed", null, true));
 	}
 
+	@Test
+	void storedRunOfANodeOnLoopbackNamesItsHost() {
+		upgradeFrom(15);
+		start(Reports.class);
+		assertThat(work().runs("reports")).extracting(JobRun::holder)
+			.containsExactly("127.0.0.1:41789@app1", "127.0.0.1:56370@app1");
+	}
+
+	/** Only the line {@code host/1} of the holder's session provides this name. */
+	@Test
+	void storedSessionOfANodeOnLoopbackNamesItsHost() {
+		upgradeFrom(15);
+		// A renewal in the future lets the stored session keep its locks
+		this.database.jdbc.update("UPDATE MEMBERSHIP_SESSION SET RENEWED = ?",
+				Instant.now().plus(Duration.ofHours(1)).toEpochMilli());
+		startWithLease(Duration.ofMinutes(10));
+		eventually().untilAsserted(() -> assertThat(work().status()).filteredOn(WorkStatus::work, "payouts")
+			.extracting(WorkStatus::holder)
+			.containsExactly("127.0.0.1:41789@app1"));
+	}
+
 	@ParameterizedTest
-	@ValueSource(ints = { 3, 5, 13, 14 })
+	@ValueSource(ints = { 3, 5, 13, 14, 15 })
 	void fencingTokenContinuesFromTheStoredOne(int release) {
 		upgradeFrom(release);
 		start();
@@ -127,7 +144,7 @@ abstract class StoredTablesContract {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 3, 5, 13, 14 })
+	@ValueSource(ints = { 3, 5, 13, 14, 15 })
 	void triggerTimeThatHasCompletedFailedOrCommittedIsNotRunAgain(int release) {
 		upgradeFrom(release);
 		start(Reports.class);
@@ -148,7 +165,7 @@ abstract class StoredTablesContract {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 5, 13, 14 })
+	@ValueSource(ints = { 5, 13, 14, 15 })
 	void runThatWasKilledBeforeItsFirstCommitIsRepeated(int release) {
 		upgradeFrom(release);
 		start();
@@ -156,7 +173,7 @@ abstract class StoredTablesContract {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 5, 13, 14 })
+	@ValueSource(ints = { 5, 13, 14, 15 })
 	void runThatWasKilledAfterACommitIsReportedAsInterrupted(int release) {
 		upgradeFrom(release);
 		start();
@@ -169,7 +186,7 @@ abstract class StoredTablesContract {
 
 	@ParameterizedTest
 	@CsvSource({ "5, exports, stopped-for-shutdown", "13, exports, stopped", "13, mails, declined",
-			"14, exports, stopped" })
+			"14, exports, stopped", "15, exports, stopped" })
 	void runThatStoppedForAHandoverIsContinued(int release, String lockName, String reason) {
 		upgradeFrom(release);
 		start(Exports.class, Mails.class, Newsletter.class);
@@ -179,9 +196,10 @@ abstract class StoredTablesContract {
 	}
 
 	/** The stored run has completed, so only the session shows that its loop had not. */
-	@Test
-	void loopThatWasKilledBetweenTwoCallsIsReportedAsInterrupted() {
-		upgradeFrom(14);
+	@ParameterizedTest
+	@ValueSource(ints = { 14, 15 })
+	void loopThatWasKilledBetweenTwoCallsIsReportedAsInterrupted(int release) {
+		upgradeFrom(release);
 		start(Mails.class, Newsletter.class);
 		eventually().untilAsserted(() -> {
 			assertThat(work().runs("mails")).filteredOn(JobRun::triggerTime, LEAP_DAY)
@@ -191,16 +209,20 @@ abstract class StoredTablesContract {
 		});
 	}
 
-	/** A server that has restarted may give the stored ids to other connections. */
-	@Test
-	void transactionOfAnotherConnectionWithAStoredIdSurvivesTheTakeover() throws SQLException {
-		upgradeFrom(14);
+	/**
+	 * A server that has restarted may give the stored ids to other connections. They are
+	 * the ids of the run's connection and of the dedicated one.
+	 */
+	@ParameterizedTest
+	@CsvSource({ "14, 6754 6750", "15, 10397 10391" })
+	void transactionOfAnotherConnectionWithAStoredIdSurvivesTheTakeover(int release, String ids) throws SQLException {
+		upgradeFrom(release);
+		String stored = " connection/1 %s payouts".formatted(ids);
 		try (Connection writing = this.database.unpooled().getConnection();
 				Connection idle = this.database.unpooled().getConnection()) {
 			assertThat(this.database.jdbc.update(
-					"UPDATE MEMBERSHIP_SESSION SET WANTS = REPLACE(WANTS, ?, ?) WHERE POSITION(? IN WANTS) > 0",
-					STORED_CONNECTIONS, " connection/1 %s %s payouts".formatted(idOf(writing), idOf(idle)),
-					STORED_CONNECTIONS))
+					"UPDATE MEMBERSHIP_SESSION SET WANTS = REPLACE(WANTS, ?, ?) WHERE POSITION(? IN WANTS) > 0", stored,
+					" connection/1 %s %s payouts".formatted(idOf(writing), idOf(idle)), stored))
 				.isOne();
 			writing.setAutoCommit(false);
 			jdbcOn(writing).update("INSERT INTO line VALUES (1)");
@@ -212,7 +234,7 @@ abstract class StoredTablesContract {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 13, 14 })
+	@ValueSource(ints = { 13, 14, 15 })
 	void runBeyondItsTimeLimitIsNotRepeated(int release) {
 		upgradeFrom(release);
 		start(Imports.class);
@@ -224,7 +246,7 @@ abstract class StoredTablesContract {
 
 	/** Only the stored binding connects a job with another name and another schedule. */
 	@ParameterizedTest
-	@ValueSource(ints = { 5, 13, 14 })
+	@ValueSource(ints = { 5, 13, 14, 15 })
 	void renamedAndRescheduledJobKeepsItsHistory(int release) {
 		upgradeFrom(release);
 		start(Summaries.class);
@@ -236,7 +258,8 @@ abstract class StoredTablesContract {
 
 	@ParameterizedTest
 	@CsvSource({ "3, 4598832239064508160, 127.0.0.1:60888", "5, 4437308514906342510, 127.0.0.1:41359",
-			"13, 4745967376208730335, 127.0.0.1:41181", "14, 5624047067029352213, 127.0.0.1:55954" })
+			"13, 4745967376208730335, 127.0.0.1:41181", "14, 5624047067029352213, 127.0.0.1:55954",
+			"15, 563713823528154677, 127.0.0.1:41789" })
 	void heirInheritsFromTheKilledProcessAfterItsLease(int release, long processId, String uri) {
 		upgradeFrom(release);
 		startWithLease(Duration.ofSeconds(3));
@@ -244,7 +267,7 @@ abstract class StoredTablesContract {
 	}
 
 	@ParameterizedTest
-	@ValueSource(ints = { 3, 5, 13, 14 })
+	@ValueSource(ints = { 3, 5, 13, 14, 15 })
 	void pendingPublicationOfTheKilledProcessIsResubmitted(int release) {
 		upgradeFrom(release);
 		start();
@@ -253,7 +276,8 @@ abstract class StoredTablesContract {
 
 	/** The node is a mock, because a real one would contact the stored address. */
 	@ParameterizedTest
-	@CsvSource({ "3, 127.0.0.1:60888", "5, 127.0.0.1:41359", "13, 127.0.0.1:41181", "14, 127.0.0.1:55954" })
+	@CsvSource({ "3, 127.0.0.1:60888", "5, 127.0.0.1:41359", "13, 127.0.0.1:41181", "14, 127.0.0.1:55954",
+			"15, 127.0.0.1:41789" })
 	void nodeThatStillRenewsItsRowIsFoundAsASeed(int release, String uri) {
 		upgradeFrom(release);
 		// A seed's row expires after two minutes, so the stored time is of no use
