@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import io.membership.Membership;
@@ -13,6 +14,7 @@ import io.membership.spring.boot.autoconfigure.internal.ScheduledAnnotationReade
 import io.membership.spring.boot.autoconfigure.internal.property.InvalidMembershipPropertyException;
 import io.membership.spring.boot.autoconfigure.internal.property.MembershipPropertyBinder;
 import io.membership.spring.boot.ownership.OwnerOnly;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.cloud.CloudPlatform;
@@ -37,6 +39,16 @@ public final class LonePodCheck {
 
 	private static final String LIBRARY_PREFIX = "membership.";
 
+	/**
+	 * A variable that each platform always sets, by the name of its
+	 * {@link CloudPlatform}. Spring Boot's detection alone is too wide. For example, it
+	 * takes any pair like {@code PAYMENT_SERVICE_HOST} and {@code PAYMENT_SERVICE_PORT}
+	 * for Kubernetes.
+	 */
+	private static final Map<String, String> PLATFORM_VARIABLES = Map.of("KUBERNETES", "KUBERNETES_SERVICE_HOST",
+			"CLOUD_FOUNDRY", "VCAP_APPLICATION", "HEROKU", "DYNO", "SAP", "HC_LANDSCAPE", "NOMAD", "NOMAD_ALLOC_ID",
+			"AZURE_APP_SERVICE", "WEBSITE_INSTANCE_ID", "AWS_ECS", "AWS_EXECUTION_ENV");
+
 	private final Environment environment;
 
 	private final ConfigurableListableBeanFactory beans;
@@ -49,7 +61,11 @@ public final class LonePodCheck {
 	/** Checks a node that has just started, which a training run never does. */
 	public void check(Membership node) {
 		NodeEngine engine = NodeState.engine(node);
-		if (engine == null || !engine.isConfinedToLoopback() || !isOnContainerPlatform() || TestDetector.isInTest()) {
+		if (engine == null || !engine.isConfinedToLoopback()) {
+			return;
+		}
+		String evidence = findContainerPlatform();
+		if (evidence == null || TestDetector.isInTest()) {
 			return;
 		}
 		List<String> faults = new ArrayList<>();
@@ -62,17 +78,30 @@ public final class LonePodCheck {
 			faults.add("miss the others' evictions from the caches " + caches);
 		}
 		if (!faults.isEmpty()) {
-			throw new InvalidMembershipPropertyException("membership.encryption.key", null,
-					"Without a strong key, this node listens only on loopback, and cannot find the replicas in other "
-							+ "containers. Each replica would " + String.join(", and ", faults),
+			throw new InvalidMembershipPropertyException("membership.encryption.key", null, evidence
+					+ " shows that this instance runs on a container platform. "
+					+ "Without a strong key, this node listens only on loopback, and cannot find the replicas in other "
+					+ "containers. Each replica would " + String.join(", and ", faults),
 					"Set a random 'membership.encryption.key' and 'membership.seeds'. If this instance is meant to be "
 							+ "alone, also during a deployment, set 'membership.address=127.0.0.1'.");
 		}
 	}
 
-	private boolean isOnContainerPlatform() {
-		CloudPlatform platform = CloudPlatform.getActive(this.environment);
-		return platform != null && platform != CloudPlatform.NONE;
+	/** Names the setting that shows a container platform, if there is one. */
+	private @Nullable String findContainerPlatform() {
+		for (CloudPlatform platform : CloudPlatform.values()) {
+			if (platform == CloudPlatform.NONE || !platform.isActive(this.environment)) {
+				continue;
+			}
+			if (platform.isEnforced(this.environment)) {
+				return "The property 'spring.main.cloud-platform'";
+			}
+			String variable = PLATFORM_VARIABLES.get(platform.name());
+			if (variable != null && this.environment.containsProperty(variable)) {
+				return "The environment variable " + variable;
+			}
+		}
+		return null;
 	}
 
 	private List<String> workToRun(NodeEngine engine) {

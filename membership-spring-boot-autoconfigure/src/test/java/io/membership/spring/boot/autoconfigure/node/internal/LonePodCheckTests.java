@@ -1,7 +1,9 @@
 package io.membership.spring.boot.autoconfigure.node.internal;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.membership.Membership;
 import io.membership.net.Platform;
@@ -17,6 +19,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -25,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThatException;
 /** Tests for {@link LonePodCheck}. */
 class LonePodCheckTests {
 
+	private static final String POD = "spring.main.cloud-platform=kubernetes";
+
 	private static final List<Class<?>> JOB = List.of(Scheduling.class, Reminders.class);
 
 	@Test
@@ -32,7 +38,22 @@ class LonePodCheckTests {
 		assertThatException().isThrownBy(() -> startPod(JOB))
 			.havingRootCause()
 			.withMessageContainingAll("[reminders]", "membership.encryption.key", "membership.seeds",
-					"membership.address=127.0.0.1");
+					"membership.address=127.0.0.1", "spring.main.cloud-platform");
+	}
+
+	@Test
+	void variablesOfAnotherServiceAreNoSignOfAPod() {
+		startWithVariables(Map.of("PAYMENT_SERVICE_HOST", "localhost", "PAYMENT_SERVICE_PORT", "8080"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "KUBERNETES_SERVICE_HOST", "DYNO", "VCAP_APPLICATION", "NOMAD_ALLOC_ID" })
+	void failureNamesTheVariableOfThePlatform(String variable) {
+		assertThatException()
+			.isThrownBy(() -> startWithVariables(
+					Map.of(variable, "1", "PAYMENT_SERVICE_HOST", "localhost", "PAYMENT_SERVICE_PORT", "8080")))
+			.havingRootCause()
+			.withMessageContaining("The environment variable " + variable);
 	}
 
 	@ParameterizedTest
@@ -76,19 +97,30 @@ class LonePodCheckTests {
 
 	@Test
 	void testStarts() {
-		start(JOB);
+		start(JOB, Map.of(), POD);
+	}
+
+	private static void startPod(List<Class<?>> beans, String... properties) {
+		outsideTest(() -> start(beans, Map.of(),
+				Stream.concat(Stream.of(POD), Stream.of(properties)).toArray(String[]::new)));
+	}
+
+	private static void startWithVariables(Map<String, Object> variables) {
+		outsideTest(() -> start(JOB, variables));
 	}
 
 	/** The stack of another thread shows no test framework. */
-	private static void startPod(List<Class<?>> beans, String... properties) {
-		CompletableFuture.runAsync(() -> start(beans, properties), (task) -> Thread.ofPlatform().start(task)).join();
+	private static void outsideTest(Runnable startup) {
+		CompletableFuture.runAsync(startup, (task) -> Thread.ofPlatform().start(task)).join();
 	}
 
-	private static void start(List<Class<?>> beans, String... properties) {
+	private static void start(List<Class<?>> beans, Map<String, Object> variables, String... properties) {
 		try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-			TestPropertyValues.of("spring.main.cloud-platform=kubernetes", "membership.port=0")
-				.and(properties)
-				.applyTo(context);
+			String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+			context.getEnvironment()
+				.getPropertySources()
+				.replace(source, new SystemEnvironmentPropertySource(source, variables));
+			TestPropertyValues.of("membership.port=0").and(properties).applyTo(context);
 			context.registerBean(Platform.class, () -> LoopbackPlatform.INSTANCE);
 			context.register(Application.class);
 			beans.forEach(context::register);
