@@ -342,6 +342,7 @@ public final class AddressBook implements AutoCloseable {
 	private void onLookupComplete(MemberUri uri, CacheEntry entry, List<InetSocketAddress> addresses) {
 		entry.isLookupRunning = false;
 		if (!addresses.isEmpty()) {
+			entry.multipleAddresses = (addresses.size() > 1) ? addresses : List.of();
 			updateAddresses(uri, entry, (peer) -> peer.onResolved(addresses));
 		}
 		List<PendingMessage> waiting = entry.waiting;
@@ -433,6 +434,15 @@ public final class AddressBook implements AutoCloseable {
 		InetSocketAddress address = cachedAddress(uri);
 		InetSocketAddress shared = (address != null) ? address : literal(uri);
 		return (shared != null) ? allUrisAt(shared) : Set.of();
+	}
+
+	/**
+	 * Returns the addresses of a host name that has several, without a lookup.
+	 * @return the latest DNS result, or an empty list if it had only one address
+	 */
+	public List<InetSocketAddress> multipleAddresses(MemberUri uri) {
+		CacheEntry entry = hostNameEntry(uri);
+		return (entry != null) ? entry.multipleAddresses : List.of();
 	}
 
 	/** Removes a URI from the cache. */
@@ -559,6 +569,9 @@ public final class AddressBook implements AutoCloseable {
 		private List<PendingMessage> waiting = List.of();
 
 		private final PeerAddresses peerAddresses = new PeerAddresses();
+
+		/** The latest DNS result. To save memory, a single address is not kept here. */
+		private List<InetSocketAddress> multipleAddresses = List.of();
 
 		private final boolean isHostName;
 

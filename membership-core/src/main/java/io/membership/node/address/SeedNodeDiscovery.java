@@ -137,9 +137,11 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 
 	/** Queries a source, and returns its previous result if the query fails. */
 	private Collection<Seed> query(Source source) {
+		source.hasQueryFailed = true;
 		try {
 			List<Seed> result = List.copyOf(source.provider.seeds());
 			source.lastFailureType = null;
+			source.hasQueryFailed = false;
 			return result;
 		}
 		catch (Exception ex) {
@@ -181,6 +183,7 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	private void onResult(Source source, Collection<Seed> result, Consumer<Collection<MemberUri>> onFound) {
 		source.isQueryRunning = false;
 		source.lastResult = result;
+		source.hasCurrentResult = !source.hasQueryFailed;
 		Set<Seed> seeds = allSeeds();
 		this.dnsSources.keySet().retainAll(seeds);
 		queryNames(seeds.stream().filter((seed) -> !this.dnsSources.containsKey(seed)).toList(), onFound);
@@ -227,6 +230,16 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 	}
 
 	/**
+	 * Returns whether the latest finished query of each source has succeeded. Must be
+	 * called on the protocol thread, after {@link #find}.
+	 * @return {@code true} if the seed nodes that were reported are complete
+	 */
+	public boolean hasSucceeded() {
+		return Stream.concat(this.providers.stream(), this.dnsSources.values().stream())
+			.allMatch((source) -> source.hasCurrentResult);
+	}
+
+	/**
 	 * Returns whether any source is being queried. Must be called on the protocol thread.
 	 * @return {@code true} if a result is outstanding
 	 */
@@ -258,6 +271,12 @@ public final class SeedNodeDiscovery implements AutoCloseable {
 		private final SeedProvider provider;
 
 		private boolean isQueryRunning;
+
+		/** Written by the query thread, and valid once its result has arrived. */
+		private volatile boolean hasQueryFailed;
+
+		/** Whether {@link #lastResult} is the result of the latest finished query. */
+		private boolean hasCurrentResult;
 
 		/**
 		 * The result of the last successful query. The protocol thread writes this field

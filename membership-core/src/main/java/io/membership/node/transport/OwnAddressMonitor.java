@@ -93,6 +93,13 @@ public final class OwnAddressMonitor {
 		return address != null && this.addressManager.listensAt(address);
 	}
 
+	/** Returns whether a name has several addresses, of which one is not this host's. */
+	public boolean isSharedWithOtherHosts(MemberUri uri) {
+		return !this.addressBook.multipleAddresses(uri)
+			.stream()
+			.allMatch((address) -> this.addressManager.leadsToThisHost(address.getAddress()));
+	}
+
 	/** Returns whether this node's host name resolved to an address of another host. */
 	public boolean nameHasForeignAddress() {
 		return this.addressManager.hasForeignAddress(this.memberList.self().uri());

@@ -92,6 +92,23 @@ public interface AddressResolver {
 	}
 
 	/**
+	 * Returns whether each source of seeds has answered its latest finished lookup.
+	 * @return {@code true} if the discovered seeds are complete
+	 */
+	default boolean hasSeedDiscoverySucceeded() {
+		return true;
+	}
+
+	/**
+	 * Returns whether a host name has several addresses, of which one is not this host's.
+	 * @param uri a URI that this node has contacted
+	 * @return {@code false} if the name has one address, or has not been resolved
+	 */
+	default boolean isSharedWithOtherHosts(MemberUri uri) {
+		return false;
+	}
+
+	/**
 	 * Returns whether a lookup of seeds or of a host name is in progress.
 	 * @return {@code true} if this node may soon have further addresses to contact
 	 */

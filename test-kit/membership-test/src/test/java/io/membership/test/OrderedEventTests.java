@@ -11,9 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
+import io.membership.Encryption;
 import io.membership.EventRejectedException;
+import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.MembershipBuilder;
+import io.membership.MembershipCipher;
 import io.membership.MembershipObserver;
 import io.membership.MembershipOptions;
 import io.membership.MembershipTransport;
@@ -448,6 +451,59 @@ class OrderedEventTests {
 		job.close();
 		assertThat(this.cluster.network().elapsed().minus(start)).isLessThan(Duration.ofSeconds(11));
 		assertThat(this.log.warnings()).singleElement().asString().contains("before a seed answered: count=1");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jobs:3301", "dns:///jobs:3301" })
+	void onlyInstanceWithItsOwnNameAsTheSeedStopsAtOnce(String seed) {
+		VirtualHost host = this.cluster.network().host("job");
+		this.cluster.network().name("jobs", host);
+		assertStopsAtOnce(job(host).seeds(seed));
+	}
+
+	@Test
+	void onlyInstanceWhoseProvidersNameNoOtherMemberStopsAtOnce() {
+		assertStopsAtOnce(job(this.cluster.network().host("job")).seedProvider(List::of)
+			.seedProvider(() -> List.of(MemberUri.of("job", 3301))));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "jobs:3301", "dns:///jobs:3301", "unknown:3301", "dns:///unknown:3301" })
+	void jobWaitsForANameThatMayLeadToAnotherMember(String seed) {
+		VirtualHost host = this.cluster.network().host("job");
+		this.cluster.network().name("jobs", host, this.cluster.network().host("silent"));
+		assertWaitsAndWarns(job(host).seeds(seed));
+	}
+
+	@Test
+	void jobWaitsWhileOneOfItsProvidersFails() {
+		assertWaitsAndWarns(job(this.cluster.network().host("job")).seedProvider(List::of).seedProvider(() -> {
+			throw new IllegalStateException("The database is down");
+		}));
+	}
+
+	private static MembershipBuilder job(VirtualHost host) {
+		return Membership.builder()
+			.platform(host)
+			.encryption(Encryption.of(MembershipCipher.AES_256_GCM, MessageCluster.KEY));
+	}
+
+	private void assertStopsAtOnce(MembershipBuilder job) {
+		assertThat(publishAndStop(job)).isLessThan(Duration.ofSeconds(1));
+		assertThat(this.log.warnings()).isEmpty();
+	}
+
+	private void assertWaitsAndWarns(MembershipBuilder job) {
+		assertThat(publishAndStop(job)).isGreaterThan(Duration.ofSeconds(7));
+		assertThat(this.log.warnings()).singleElement().asString().contains("before a seed answered: count=1");
+	}
+
+	private Duration publishAndStop(MembershipBuilder builder) {
+		Duration start = this.cluster.network().elapsed();
+		try (Membership job = builder.start()) {
+			job.publish("event", 1L);
+		}
+		return this.cluster.network().elapsed().minus(start);
 	}
 
 	@Test
