@@ -47,6 +47,8 @@ public interface ClusterTopic<T> {
 	 * @return the members that were skipped because their queue is full
 	 * @throws MessageException if the value is too large, or this node cannot send
 	 * messages
+	 * @throws IllegalStateException if the value would arrive empty, because its class
+	 * has no getters
 	 */
 	Set<MemberUri> publish(T value);
 

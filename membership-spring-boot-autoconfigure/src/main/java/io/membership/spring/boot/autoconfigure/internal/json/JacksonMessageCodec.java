@@ -23,6 +23,8 @@ final class JacksonMessageCodec implements MessageCodec {
 
 	private final SentValueReader reader;
 
+	private final EmptyMessageCheck emptyCheck;
+
 	private final Map<Type, ObjectWriter> writers = new ConcurrentHashMap<>();
 
 	private final Map<ReaderKey, ObjectReader> readers = new ConcurrentHashMap<>();
@@ -30,6 +32,7 @@ final class JacksonMessageCodec implements MessageCodec {
 	private JacksonMessageCodec(JsonMapper mapper) {
 		this.mapper = JacksonKotlinModuleCheck.guard(mapper);
 		this.reader = new SentValueReader(this.mapper);
+		this.emptyCheck = new EmptyMessageCheck(this.mapper);
 	}
 
 	/** Returns a codec, or {@code null} if there is no unique mapper. */
@@ -46,7 +49,9 @@ final class JacksonMessageCodec implements MessageCodec {
 	@Override
 	public byte[] write(@Nullable Object value, Type declaredType) {
 		ObjectWriter writer = this.writers.computeIfAbsent(declaredType, this::createWriter);
-		return JacksonKotlinModuleCheck.convert(() -> writer.writeValueAsBytes(value));
+		byte[] json = JacksonKotlinModuleCheck.convert(() -> writer.writeValueAsBytes(value));
+		this.emptyCheck.check(value, json);
+		return json;
 	}
 
 	private ObjectWriter createWriter(Type declaredType) {

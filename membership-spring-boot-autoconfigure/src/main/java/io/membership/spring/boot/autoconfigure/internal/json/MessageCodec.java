@@ -35,7 +35,10 @@ public interface MessageCodec {
 	 */
 	void check(Type type);
 
-	/** Returns the JSON of a value that was declared with the given type. */
+	/**
+	 * Returns the JSON of a value that was declared with the given type.
+	 * @throws IllegalStateException if the value's class lacks the getters for its fields
+	 */
 	byte[] write(@Nullable Object value, Type declaredType);
 
 	/** Reads the value in an {@link Envelope}. For {@link Void}, the value is ignored. */
