@@ -92,6 +92,16 @@ import org.springframework.aot.hint.annotation.Reflective;
  * that the starter can know. A missed or interrupted call is not repeated, and one log
  * line says so. Put {@code @Scheduled} and {@code @Exclusive} on one method instead.
  *
+ * <h2>Futures</h2>
+ * <p>
+ * If the method returns an incomplete {@link java.util.concurrent.Future}, the call
+ * returns at once, but the run lasts until that future has completed, and fails if it
+ * does. The caller gets a future that completes after the run's end, unless the return
+ * type is a more special class than {@code CompletableFuture}. Canceling that future
+ * cancels the method's and ends the run, even if the work ignores the cancellation. The
+ * {@linkplain #timeLimit() time limit} cancels it too. Transactions on other threads are
+ * not fenced, and exclusive calls on them are not nested.
+ *
  * <h2>Nested jobs</h2>
  * <p>
  * A job within another job should use the same lock name. With another name, the inner

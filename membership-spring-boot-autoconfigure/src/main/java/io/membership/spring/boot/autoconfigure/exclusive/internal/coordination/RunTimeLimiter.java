@@ -37,7 +37,7 @@ final class RunTimeLimiter {
 
 	static final class Limit {
 
-		private final Thread thread = Thread.currentThread();
+		private Thread thread = Thread.currentThread();
 
 		private ResilientExecutor.@Nullable Task timeout;
 
@@ -52,6 +52,16 @@ final class RunTimeLimiter {
 				finally {
 					this.thread.interrupt();
 				}
+			}
+		}
+
+		/** Starts a thread that continues the run in place of the current one. */
+		synchronized void continueOn(Thread next) {
+			next.start();
+			this.thread = next;
+			if (this.isOver) {
+				Thread.interrupted();
+				next.interrupt();
 			}
 		}
 

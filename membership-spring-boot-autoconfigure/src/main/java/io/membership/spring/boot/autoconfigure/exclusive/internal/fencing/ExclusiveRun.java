@@ -33,6 +33,8 @@ public final class ExclusiveRun implements Lease {
 
 	private final RunTransactions transactions;
 
+	private final RunFutures futures = new RunFutures();
+
 	private final @Nullable ExclusiveRun outer = onThisThread();
 
 	private final Instant startedAt = Instant.now();
@@ -142,6 +144,10 @@ public final class ExclusiveRun implements Lease {
 		return this.transactions;
 	}
 
+	public RunFutures futures() {
+		return this.futures;
+	}
+
 	FencingCheck fence() {
 		return this.fence;
 	}
@@ -200,13 +206,20 @@ public final class ExclusiveRun implements Lease {
 		this.lostConnection = true;
 	}
 
+	/** Gives the current thread its outer run back, if it is executing this run. */
+	public void leaveThread() {
+		if (equals(onThisThread())) {
+			CurrentLease.set(this.outer);
+		}
+	}
+
 	/**
 	 * Ends the run, and returns its outcome.
 	 * @param failure the exception that the job threw, or {@code null}
 	 */
 	public RunOutcome end(@Nullable Throwable failure) {
 		this.ended = true;
-		CurrentLease.set(this.outer);
+		leaveThread();
 		RunOutcome requestedStop = this.stopReason;
 		if (requestedStop != null && this.start != null && this.start.canResume()) {
 			return requestedStop;

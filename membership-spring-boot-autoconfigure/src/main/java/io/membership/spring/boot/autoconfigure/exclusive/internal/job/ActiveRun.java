@@ -16,8 +16,9 @@ import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
  * Takes one run through its {@linkplain Phase phases}, during which it occupies its lock
- * in this process. {@code JobRunner} does each step on the thread of the call. If the run
- * exceeds its time limit, the timer stores it instead. Any thread may read the phase.
+ * in this process. {@code JobRunner} does each step on the thread of the call, or on the
+ * thread that waits for the run's futures. If the run exceeds its time limit, the timer
+ * stores it instead. Any thread may read the phase.
  */
 public final class ActiveRun {
 
@@ -30,7 +31,7 @@ public final class ActiveRun {
 
 	private final RunRecorder recorder;
 
-	final Thread thread = Thread.currentThread();
+	volatile Thread thread = Thread.currentThread();
 
 	volatile Phase phase = Phase.STARTING;
 
@@ -90,6 +91,12 @@ public final class ActiveRun {
 		if (progress != null) {
 			this.lock.hangDetector().watch((this.pending != null) ? this.pending.call().job() : null, progress);
 		}
+	}
+
+	/** Records that another thread continues the run, because its call returns. */
+	public void moveTo(Thread next) {
+		this.lock.hangDetector().replaceThread(this.thread, next);
+		this.thread = next;
 	}
 
 	/**

@@ -51,6 +51,12 @@ public final class HangingRunDetector {
 		this.isLogged = false;
 	}
 
+	synchronized void replaceThread(Thread former, Thread next) {
+		if (this.run != null && this.run.thread().equals(former)) {
+			this.run = new Run(this.run.job(), this.run.progress(), next);
+		}
+	}
+
 	public synchronized void stopWatching() {
 		this.run = null;
 		this.isHanging = false;

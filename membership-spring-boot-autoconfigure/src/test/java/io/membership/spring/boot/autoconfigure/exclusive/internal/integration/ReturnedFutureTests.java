@@ -1,0 +1,188 @@
+package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+import io.membership.spring.boot.exclusive.Exclusive;
+import io.membership.spring.boot.exclusive.JobRun;
+import io.membership.spring.boot.exclusive.Lease;
+import io.membership.spring.boot.exclusive.LeaseLostException;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+/** Tests {@link Exclusive} methods that return a future. */
+class ReturnedFutureTests extends AbstractJobInstanceTests {
+
+	private final Instance instance = new Instance(Payouts.class);
+
+	private final Payouts payouts = this.instance.context.getBean(Payouts.class);
+
+	@Test
+	void callsAreSkippedUntilTheFutureHasCompleted() {
+		Payouts other = new Instance(Payouts.class).context.getBean(Payouts.class);
+		CompletableFuture<Boolean> result = this.payouts.pay(() -> this.release);
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isNull();
+		assertThat(other.pay(ReturnedFutureTests::completed)).isNull();
+		CompletableFuture<Boolean> next = result.thenCompose((_) -> other.pay(ReturnedFutureTests::completed));
+		this.release.complete(true);
+		assertThat(result.join()).isTrue();
+		assertThat(next.join()).isTrue();
+		assertThat(this.instance.awaitRuns(2)).extracting(JobRun::outcome).containsOnly("completed");
+	}
+
+	@Test
+	void completedFutureEndsTheRunWithinTheCall() {
+		CompletableFuture<Boolean> completed = completed();
+		assertThat(this.payouts.pay(() -> completed)).isSameAs(completed);
+		assertThat(this.instance.work.registry().lock(LOCK).isRunning()).isFalse();
+	}
+
+	@Test
+	void leaseLeavesTheCallerButIsValidUntilTheFutureHasCompleted() {
+		AtomicReference<Lease> lease = new AtomicReference<>();
+		CompletableFuture<Boolean> result = this.payouts.pay(() -> {
+			lease.set(Lease.current());
+			return this.release;
+		});
+		assertThatIllegalStateException().isThrownBy(Lease::current);
+		assertThat(lease).hasValueMatching(Lease::isValid);
+		this.release.complete(true);
+		result.join();
+		assertThat(lease).hasValueMatching((ended) -> !ended.isValid());
+	}
+
+	@Test
+	void threadThatCompletesTheFutureDoesNotWaitForTheDatabase() throws Exception {
+		CompletableFuture<Boolean> result = this.payouts.pay(() -> this.release);
+		this.instance.work.coordinator().storage().turns().takeFirst(() -> {
+			this.release.complete(true);
+			assertThat(result).isNotDone();
+			return true;
+		});
+		assertThat(result.join()).isTrue();
+	}
+
+	@Test
+	void failedFutureFailsTheRunAndReachesTheCaller() {
+		CompletableFuture<Boolean> result = this.payouts.pay(() -> this.release);
+		Exception failure = new IllegalStateException("The bank is closed");
+		this.release.completeExceptionally(failure);
+		assertThat(result.handle((_, ex) -> ex).join()).isSameAs(failure);
+		assertThat(this.instance.awaitRuns(1)).extracting(JobRun::outcome).containsExactly("failed");
+	}
+
+	@Test
+	void futureWithoutCallbacksKeepsTheLock() throws Exception {
+		FutureTask<String> task = new FutureTask<>(() -> "paid");
+		Future<String> result = this.payouts.submit(task);
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isNull();
+		task.run();
+		assertThat(result.get()).isEqualTo("paid");
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isCompleted();
+	}
+
+	@Test
+	void futureOfASpecialClassIsReturnedAsItIs() {
+		FutureTask<String> task = new FutureTask<>(() -> "paid");
+		assertThat(this.payouts.submitTask(task)).isSameAs(task);
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isNull();
+		task.run();
+		this.instance.awaitRuns(1);
+	}
+
+	@Test
+	void cancellationReachesTheFutureAndEndsTheRun() {
+		this.payouts.pay(() -> this.release).cancel(true);
+		assertThat(this.release).isCancelled();
+		this.instance.awaitRuns(1);
+	}
+
+	@Test
+	void timeLimitCancelsTheFutureAndDoesNotInterruptTheCaller() {
+		CompletableFuture<Boolean> result = this.payouts.payQuickly(this.release);
+		assertThatException().isThrownBy(result::get).withCauseInstanceOf(LeaseLostException.class);
+		assertThat(this.release).isCancelled();
+		assertThat(this.instance.awaitRuns(1)).extracting(JobRun::reason).containsExactly("time-limit");
+	}
+
+	@Test
+	void nestedCallGetsItsOwnFutureAndExtendsTheOuterRun() {
+		this.instance.work.run(LOCK, (_) -> assertThat(this.payouts.pay(() -> this.release)).isSameAs(this.release));
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isNull();
+		this.release.completeExceptionally(new IllegalStateException("The outer run may have handled this"));
+		assertThat(this.instance.awaitRuns(1)).extracting(JobRun::outcome).containsExactly("completed");
+	}
+
+	@Test
+	void shutdownByTheCallerWaitsForTheFuture() {
+		Future<?> _ = this.payouts.pay(() -> this.release);
+		CompletableFuture<?> drained = this.instance.work.coordinator().drain();
+		assertThat(drained).isNotDone();
+		this.release.complete(true);
+		drained.join();
+	}
+
+	@Test
+	void asyncMethodKeepsTheLockUntilItsFutureHasCompleted() {
+		CompletableFuture<Boolean> result = this.payouts.payLater(this.release);
+		await().until(this.instance.work.registry().lock(LOCK)::isExecuting);
+		assertThat(this.payouts.payLater(completed()).join()).isNull();
+		this.release.complete(true);
+		assertThat(result.join()).isTrue();
+		assertThat(this.payouts.payLater(completed()).join()).isTrue();
+	}
+
+	private static CompletableFuture<Boolean> completed() {
+		return CompletableFuture.completedFuture(true);
+	}
+
+	@EnableAsync
+	static class Payouts {
+
+		@Exclusive(value = LOCK, keepLock = false)
+		CompletableFuture<Boolean> pay(Supplier<CompletableFuture<Boolean>> work) {
+			return work.get();
+		}
+
+		@Exclusive(value = LOCK, keepLock = false, timeLimit = "50ms")
+		CompletableFuture<Boolean> payQuickly(CompletableFuture<Boolean> work) {
+			return work;
+		}
+
+		@Async("executor")
+		@Exclusive(value = LOCK, keepLock = false)
+		CompletableFuture<Boolean> payLater(CompletableFuture<Boolean> work) {
+			return work;
+		}
+
+		@Exclusive(value = LOCK, keepLock = false)
+		Future<String> submit(Future<String> work) {
+			return work;
+		}
+
+		@Exclusive(value = LOCK, keepLock = false)
+		FutureTask<String> submitTask(FutureTask<String> work) {
+			return work;
+		}
+
+		@Bean
+		static Executor executor() {
+			return new SimpleAsyncTaskExecutor();
+		}
+
+	}
+
+}
