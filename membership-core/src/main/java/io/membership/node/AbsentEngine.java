@@ -119,6 +119,16 @@ final class AbsentEngine implements NodeEngine {
 	}
 
 	@Override
+	public boolean isReserved(String name) {
+		return false;
+	}
+
+	@Override
+	public boolean isClaimOpposed(String name) {
+		return false;
+	}
+
+	@Override
 	public boolean declinesWork() {
 		return false;
 	}
@@ -137,7 +147,7 @@ final class AbsentEngine implements NodeEngine {
 	}
 
 	@Override
-	public List<String> finishHandover(Duration timeout) {
+	public List<String> finishHandover(Duration timeout, Set<String> exempt) {
 		return List.of();
 	}
 

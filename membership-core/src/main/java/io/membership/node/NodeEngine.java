@@ -176,6 +176,19 @@ public interface NodeEngine {
 	/** Describes one of the {@link #workNames()}, without sending a packet. */
 	KeyAssignment keyAssignment(String name);
 
+	/**
+	 * Returns whether this node has owned a job that is not sharded, and no other member
+	 * can have taken it since. Unlike {@code isMine()}, that stays so until this node has
+	 * announced a withdrawal, and while it claims the job again after a brief pause.
+	 */
+	boolean isReserved(String name);
+
+	/**
+	 * Returns whether this node claims a job that another member has not released for a
+	 * whole protocol period.
+	 */
+	boolean isClaimOpposed(String name);
+
 	boolean declinesWork();
 
 	/** Sets whether this node owns no keys, even of the jobs in which it takes part. */
@@ -196,9 +209,10 @@ public interface NodeEngine {
 	/**
 	 * Like {@link #releaseKeys}, but waits for holds only if their job has another
 	 * participant. The leave then does not wait again.
-	 * @return the names of those jobs whose keys are still in use
+	 * @param exempt the jobs that are not awaited
+	 * @return the names of the awaited jobs whose keys are still in use
 	 */
-	List<String> finishHandover(Duration timeout);
+	List<String> finishHandover(Duration timeout, Set<String> exempt);
 
 	/**
 	 * Runs a short task on the protocol thread after a delay in the node's time, which

@@ -34,7 +34,9 @@
  * </table>
  * <p>
  * A pause, a lost quorum, a late first contact and a new URI revoke the grant, because
- * others may have taken the keys.
+ * others may have taken the keys. A key stays <em>reserved</em> for its owner while the
+ * owner releases it of its own accord, and while it claims the key again after a pause
+ * that was shorter than the suspect timeout.
  *
  * <h2>Invariants</h2>
  * <ol>

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -311,6 +312,30 @@ class HandoverTests {
 		this.network.run(PERIOD.multipliedBy(2));
 		assertThat(this.cluster.isStable()).isTrue();
 		assertThat(this.cluster.overlaps).isEmpty();
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "2200, false, true", "2200, true, true", "3500, false, false", "12000, false, false",
+			"12000, true, false" })
+	void jobStaysReservedOnlyThroughABriefPause(long millis, boolean isMachineSuspended, boolean staysReserved) {
+		Instance owner = this.cluster.form(3).instances.stream()
+			.filter((each) -> each.job().isMine())
+			.findAny()
+			.orElseThrow();
+		if (isMachineSuspended) {
+			owner.host.suspend();
+		}
+		else {
+			owner.host.freeze();
+		}
+		this.network.run(Duration.ofMillis(millis));
+		owner.host.thaw();
+		assertThat(this.network.runUntil(() -> !owner.job().isMine(), PERIOD)).as("the owner claims its job again")
+			.isTrue();
+		assertThat(this.network.runUntil(() -> {
+			assertThat(owner.engine().isReserved("rooms")).isEqualTo(staysReserved || owner.job().isMine());
+			return owner.job().isMine();
+		}, PERIOD.multipliedBy(staysReserved ? 2 : 10))).isTrue();
 	}
 
 	@Test

@@ -24,6 +24,10 @@ import io.membership.Ownership;
  * {@code spring.lifecycle.timeout-per-shutdown-phase}. A call that returns a
  * {@code CompletionStage} or a {@code Publisher} ends when that result is complete.
  * <p>
+ * An instance that stops or withdraws keeps running the job's event listeners until the
+ * job has moved. The next owner does not wait for those further calls. A listener that is
+ * also {@code @Scheduled} is skipped like any other method.
+ * <p>
  * <b>This is not a lock.</b> The job has no owner for a few seconds after a host is lost,
  * and two owners if a running instance is declared dead. During a network partition each
  * side has an owner, unless {@code membership.ownership.minimum-members} is a majority of
@@ -33,7 +37,10 @@ import io.membership.Ownership;
  * <p>
  * At startup, a call waits up to {@code membership.ownership.startup-timeout} for an
  * owner to be known. An event listener waits and runs on another thread, so that it does
- * not block startup.
+ * not block startup. If the previous owner keeps the job for one protocol period, only
+ * listeners and the thread that starts the application wait longer. After a pause of the
+ * owner that is shorter than {@code membership.suspect-timeout}, a call waits up to two
+ * protocol periods for the owner to get the job back.
  * <p>
  * A skipped method returns {@code null}. A method that returns a {@code Publisher} is
  * always called, and ownership is checked at subscription: on other instances, the

@@ -18,9 +18,9 @@ package io.membership.spring.boot.ownership;
  * An instance initially owns no role. No event is published for that initial state. The
  * component that the listener controls must therefore not start automatically.
  * <p>
- * Listeners run on a dedicated thread for each role. The next leader starts when they
- * have returned from the revocation, so a listener must wait until its task has stopped.
- * An {@code @Async} listener gets one protocol period instead.
+ * Listeners run on a dedicated thread for each role. The next leader starts one protocol
+ * period after they have returned from the revocation. If a task can need longer to stop,
+ * its listener must wait for it, and must not be {@code @Async}.
  * <p>
  * If a listener throws when it gains the role, this instance keeps the role. After a
  * delay that doubles from 1 second to 5 minutes, the listeners of that class receive a

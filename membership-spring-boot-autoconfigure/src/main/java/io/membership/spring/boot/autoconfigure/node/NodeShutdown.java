@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 import io.membership.MemberStatus;
 import io.membership.Membership;
@@ -62,12 +63,15 @@ final class NodeShutdown {
 		// A startup that fails may not have reached the first step
 		begin();
 		this.lifecycle.replaceStop(() -> {
-			Duration timeout = Collections.min(List.of(this.deadline.remaining(), ShutdownDeadline.BRIEF_WAIT));
 			// The leave would move the keys that are still in use
-			if (NodeEngine.of(this.node).releaseKeys(timeout)) {
+			if (NodeEngine.of(this.node).releaseKeys(briefWait())) {
 				this.node.announceLeave();
 			}
 		});
+	}
+
+	private Duration briefWait() {
+		return Collections.min(List.of(this.deadline.remaining(), ShutdownDeadline.BRIEF_WAIT));
 	}
 
 	/**
@@ -84,19 +88,41 @@ final class NodeShutdown {
 	void awaitWork() {
 		List<String> abandoned = new ArrayList<>(this.deadline.awaitWork());
 		if (NodeState.isRunning(this.node)) {
-			if (this.node.myself().status() != MemberStatus.LEFT) {
-				NodeEngine.of(this.node)
-					.finishHandover(this.deadline.remaining())
-					.forEach((name) -> abandoned.add("the handover of '" + name + "'"));
-				this.node.announceLeave();
+			if (!hasLeft()) {
+				abandoned.addAll(finishHandover());
 			}
 			this.node.awaitListeners(this.deadline.remaining());
+			// The call that has delayed the leave may have been that of a listener
+			if (!hasLeft() && NodeEngine.of(this.node).releaseKeys(Duration.ZERO)) {
+				this.node.announceLeave();
+			}
 		}
 		if (!abandoned.isEmpty()) {
 			// The time is up, so one warning can name the listeners too
 			abandoned.addAll(stopListeners());
 			this.deadline.report(abandoned);
 		}
+	}
+
+	private boolean hasLeft() {
+		return this.node.myself().status() == MemberStatus.LEFT;
+	}
+
+	/**
+	 * Leaves when the keys are released, and describes the handovers that were given up.
+	 * A run that Spring does not await ends when the beans are destroyed. The node then
+	 * leaves only when it stops, so that the next owner does not start beside that run.
+	 */
+	private List<String> finishHandover() {
+		NodeEngine engine = NodeEngine.of(this.node);
+		List<String> inUse = engine.finishHandover(briefWait(), Set.of());
+		Set<String> exempt = inUse.isEmpty() ? Set.of() : this.deadline.exemptJobs();
+		List<String> abandoned = engine.finishHandover(this.deadline.remaining(), exempt);
+		if (!abandoned.isEmpty()
+				|| engine.finishHandover(Duration.ZERO, Set.of()).stream().noneMatch(exempt::contains)) {
+			this.node.announceLeave();
+		}
+		return abandoned.stream().map((name) -> "the handover of '" + name + "'").toList();
 	}
 
 	/**

@@ -1,7 +1,5 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
-import java.util.List;
-
 import io.membership.spring.boot.autoconfigure.internal.TypeSearchWarmUp;
 
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -11,7 +9,6 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
-import org.springframework.integration.support.SmartLifecycleRoleController;
 
 /**
  * Publishes Spring Integration leader events when this instance gains or loses a leader
@@ -55,14 +52,6 @@ final class IntegrationLeaderEventAdapter implements LeaderRoleListener, SmartIn
 	public void onRoleChangedForSome(RoleOwnershipTracker role, boolean isGranted,
 			ApplicationEventPublisher publisher) {
 		publish(new DefaultLeaderEventPublisher(publisher), new RoleContext(role, isGranted), isGranted);
-	}
-
-	/** An endpoint that stops does not wait for the message that it is handling. */
-	@Override
-	public boolean mayEndTaskLater(String role, List<Object> receivers) {
-		return this.publishers.getIfAvailable() != null || receivers.stream()
-			.anyMatch((receiver) -> receiver instanceof SmartLifecycleRoleController controller
-					&& controller.getRoles().contains(role));
 	}
 
 	private void publish(LeaderEventPublisher events, RoleContext context, boolean isGranted) {

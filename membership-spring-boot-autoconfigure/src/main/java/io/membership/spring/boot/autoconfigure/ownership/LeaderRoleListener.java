@@ -1,7 +1,5 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
-import java.util.List;
-
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
@@ -23,12 +21,5 @@ interface LeaderRoleListener {
 	 * @param publisher delivers an event only to those listeners
 	 */
 	void onRoleChangedForSome(RoleOwnershipTracker role, boolean isGranted, ApplicationEventPublisher publisher);
-
-	/**
-	 * Returns whether work of a role can continue after its revocation has been
-	 * published.
-	 * @param receivers the listeners that have received the revocation
-	 */
-	boolean mayEndTaskLater(String role, List<Object> receivers);
 
 }

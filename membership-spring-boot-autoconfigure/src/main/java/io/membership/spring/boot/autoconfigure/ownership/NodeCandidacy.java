@@ -1,10 +1,13 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.net.Platform;
+import io.membership.node.ConditionWaiter;
 import io.membership.node.NodeEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * A node's candidacy for one {@code @OwnerOnly} job or role, with the holds that make the
  * next owner wait. The node may be a mock of an application's test.
  */
-record NodeCandidacy(Membership node, Ownership ownership) {
+record NodeCandidacy(String name, Membership node, Ownership ownership) {
+
+	/** The claim after a pause takes one period if the other instances answer. */
+	private static final int MAX_CLAIM_PERIODS = 2;
 
 	/** A hold for which no other instance waits. */
 	static final Ownership.Hold NO_HOLD = () -> {
@@ -26,6 +32,32 @@ record NodeCandidacy(Membership node, Ownership ownership) {
 		}
 		Ownership.Hold hold = this.ownership.tryHold(Ownership.WHOLE);
 		return (hold == null && this.ownership.isMine()) ? NO_HOLD : hold;
+	}
+
+	/** See {@link NodeEngine#isReserved}. */
+	boolean isReserved() {
+		return NodeEngine.of(this.node).isReserved(this.name);
+	}
+
+	/**
+	 * Returns whether the node is the owner, or will be so again after a brief pause in
+	 * which no other instance was.
+	 */
+	boolean keepsJob() {
+		return isReserved() && firstTwo().stream().limit(1).anyMatch(this::isSelf);
+	}
+
+	/** Like {@link #tryHold}, but waits for the claim that follows a brief pause. */
+	Ownership.@Nullable Hold awaitHold(Platform platform) {
+		AtomicReference<Ownership.@Nullable Hold> hold = new AtomicReference<>(tryHold());
+		if (hold.get() == null && keepsJob()) {
+			ConditionWaiter.await(platform, this.node.options().protocolPeriod().multipliedBy(MAX_CLAIM_PERIODS),
+					() -> {
+						hold.set(tryHold());
+						return hold.get() != null || !keepsJob();
+					});
+		}
+		return hold.get();
 	}
 
 	/** Returns the two candidates that rank highest, in their order. */

@@ -28,10 +28,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-import org.springframework.context.event.EventListener;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -40,8 +38,8 @@ import org.springframework.util.ClassUtils;
  * waits until a running call has ended.
  * <p>
  * Just after startup, the owner may not be known yet. A call then waits until the owner
- * is known or the startup timeout expires. Reactive subscriptions and event listeners
- * wait on a background thread. Other calls block the calling thread.
+ * is known, as {@link OwnerOnlyStartupGate} describes. Reactive subscriptions and event
+ * listeners wait on a background thread. Other calls block the calling thread.
  * <p>
  * Some threads, such as event loops, must not block. A call on such a thread does not
  * wait, and is skipped while the owner is unknown.
@@ -88,35 +86,37 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		String name = this.names.apply(method);
 		RoleOwnershipTracker role = registry.role(name);
 		OwnerOnlyStartupGate startupGate = role.startupGate();
-		Supplier<Admission> admissions = () -> admission(registry, role, method);
+		Function<OwnerOnlyCall, Admission> admissions = (call) -> admission(registry, role, call);
 		ReactiveAdapter adapter = REACTIVE_STREAMS_PRESENT
 				? ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) : null;
 		if (adapter != null && adapter.getDescriptor().isDeferred()) {
-			return ReactiveSupport.checkOnSubscribe(role, admissions, adapter, invocation.proceed(), this.tracing);
+			return ReactiveSupport.checkOnSubscribe(role, method, admissions, adapter, invocation.proceed(),
+					this.tracing);
 		}
-		Admission admission = admissions.get();
-		if (startupGate.shouldWait()) {
+		OwnerOnlyCall call = new OwnerOnlyCall(method);
+		Admission admission = admissions.apply(call);
+		if (startupGate.shouldWait(call)) {
 			// Never move a listener to the background thread while a transaction is
 			// active. The listener would run outside the transaction, and it would run
 			// even if the transaction rolled back.
-			if (isListener(method) && !CurrentTransaction.exists()) {
-				if (startupGate
-					.postpone(this.tracing.propagateContext(() -> proceedInBackground(admission, role, invocation)))) {
+			if (call.isVoidListener() && !CurrentTransaction.exists()) {
+				if (startupGate.postpone(call,
+						this.tracing.propagateContext(() -> proceedInBackground(admission, role, invocation)))) {
 					return null;
 				}
 			}
-			else if (mayBlock()) {
-				startupGate.await();
+			else if (OwnerOnlyCall.mayBlock()) {
+				startupGate.await(call);
 			}
 		}
 		return proceedIfAdmitted(admission, role, invocation);
 	}
 
 	/** Must be called when the call is made, which can be long before it is decided. */
-	private Admission admission(OwnerOnlyJobRegistry registry, RoleOwnershipTracker role, Method method) {
-		CronCalls crons = this.cronCalls.get(method);
+	private Admission admission(OwnerOnlyJobRegistry registry, RoleOwnershipTracker role, OwnerOnlyCall call) {
+		CronCalls crons = this.cronCalls.get(call.method());
 		Instant scheduledCall = (crons != null) ? crons.onCall(role.startTime()) : null;
-		return () -> registry.tryBeginRun(role, method,
+		return () -> registry.tryBeginRun(role, call,
 				() -> crons != null && scheduledCall != null && crons.isRepetition(scheduledCall, role.takeoverTime()));
 	}
 
@@ -130,22 +130,6 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		AtomicReference<@Nullable Object> result = new AtomicReference<>();
 		this.tracing.observeJob(KIND, name, () -> result.set(invocation.proceed()));
 		return result.get();
-	}
-
-	/** Returns whether the method is an event listener without a return value. */
-	private static boolean isListener(Method method) {
-		return method.getReturnType() == void.class && (AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
-				|| method.getName().equals("onApplicationEvent"));
-	}
-
-	/**
-	 * Returns whether the current thread may block. Event loops and the membership node's
-	 * own threads must not block, because that would delay their other tasks and
-	 * listeners.
-	 */
-	private static boolean mayBlock() {
-		return !Thread.currentThread().getName().startsWith("membership-")
-				&& !(REACTOR_PRESENT && Schedulers.isInNonBlockingThread());
 	}
 
 	private void proceedInBackground(Admission admission, RoleOwnershipTracker role, MethodInvocation invocation) {
@@ -196,16 +180,18 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 		private ReactiveSupport() {
 		}
 
-		static @Nullable Object checkOnSubscribe(RoleOwnershipTracker role, Supplier<Admission> admissions,
-				ReactiveAdapter adapter, @Nullable Object result, ClusterEventTracing tracing) {
+		static @Nullable Object checkOnSubscribe(RoleOwnershipTracker role, Method method,
+				Function<OwnerOnlyCall, Admission> admissions, ReactiveAdapter adapter, @Nullable Object result,
+				ClusterEventTracing tracing) {
 			if (result == null) {
 				return null;
 			}
 			Publisher<Object> publisher = adapter.toPublisher(result);
 			Publisher<Object> gated = (subscriber) -> {
-				Admission admission = admissions.get();
+				OwnerOnlyCall call = new OwnerOnlyCall(method);
+				Admission admission = admissions.apply(call);
 				Runnable subscription = () -> subscribe(publisher, subscriber, admission.tryBegin(), role, tracing);
-				if (!role.startupGate().postpone(tracing.propagateContext(subscription))) {
+				if (!role.startupGate().postpone(call, tracing.propagateContext(subscription))) {
 					subscription.run();
 				}
 			};
@@ -223,7 +209,7 @@ final class OwnerOnlyInterceptor implements MethodInterceptor {
 			}
 			else if (REACTOR_PRESENT) {
 				held(tracing.isEnabled() ? observed(publisher, tracing.createJobObservation(KIND, role.name()))
-						: publisher, hold)
+						: publisher, role.runs().begin(hold))
 					.subscribe(subscriber);
 			}
 			else {

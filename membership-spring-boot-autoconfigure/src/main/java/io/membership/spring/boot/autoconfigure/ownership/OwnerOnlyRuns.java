@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.ownership;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,13 +15,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnerOnlyRuns {
 
-	private final Map<Run, Thread> threads = new ConcurrentHashMap<>();
+	private final Set<Run> open = ConcurrentHashMap.newKeySet();
+
+	private final Map<Ownership.Hold, Thread> threads = new ConcurrentHashMap<>();
+
+	/** Begins a run, and returns the hold that ends it. */
+	Ownership.Hold begin(Ownership.Hold hold) {
+		Run run = new Run(hold);
+		this.open.add(run);
+		return run;
+	}
 
 	/**
 	 * Makes a call, and closes its hold when it has returned and its result is complete.
 	 */
 	@Nullable Object run(Ownership.Hold hold, Call call) throws Throwable {
-		Run run = new Run(hold);
+		Ownership.Hold run = begin(hold);
 		Object result = null;
 		try {
 			this.threads.put(run, Thread.currentThread());
@@ -30,10 +40,10 @@ final class OwnerOnlyRuns {
 		finally {
 			this.threads.remove(run);
 			if (result instanceof CompletionStage<?> stage) {
-				CompletionStage<?> _ = stage.whenComplete((_, _) -> hold.close());
+				CompletionStage<?> _ = stage.whenComplete((_, _) -> run.close());
 			}
 			else {
-				hold.close();
+				run.close();
 			}
 		}
 	}
@@ -42,9 +52,18 @@ final class OwnerOnlyRuns {
 	void releaseCallsThatAwaitTheShutdown() {
 		this.threads.forEach((run, thread) -> {
 			if (ShutdownDeadline.isWaitingForShutdown(thread)) {
-				run.hold.close();
+				run.close();
 			}
 		});
+	}
+
+	boolean isRunning() {
+		return !this.open.isEmpty();
+	}
+
+	/** Returns whether a call has not returned, as opposed to an incomplete result. */
+	boolean occupiesThread() {
+		return !this.threads.isEmpty();
 	}
 
 	@FunctionalInterface
@@ -55,12 +74,18 @@ final class OwnerOnlyRuns {
 	}
 
 	/** Is not a record, because several calls can share a hold. */
-	private static final class Run {
+	private final class Run implements Ownership.Hold {
 
 		private final Ownership.Hold hold;
 
 		Run(Ownership.Hold hold) {
 			this.hold = hold;
+		}
+
+		@Override
+		public void close() {
+			OwnerOnlyRuns.this.open.remove(this);
+			this.hold.close();
 		}
 
 	}

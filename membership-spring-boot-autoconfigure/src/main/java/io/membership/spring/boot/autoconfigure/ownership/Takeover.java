@@ -34,7 +34,7 @@ final class Takeover {
 
 	/** Must be called whenever the owner may have changed. */
 	synchronized void update(NodeCandidacy candidacy) {
-		boolean isMine = candidacy.ownership().isMine();
+		boolean isMine = candidacy.ownership().isMine() || candidacy.keepsJob();
 		if (isMine && this.ownedSince != null) {
 			return;
 		}

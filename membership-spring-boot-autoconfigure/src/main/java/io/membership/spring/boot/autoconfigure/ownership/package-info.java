@@ -38,10 +38,10 @@
  * revocation of its own, which does not end this state.</li>
  * <li><em>Revoking</em> ({@code isRevoking}). The listeners are handling the revocation,
  * and the hold is still open.</li>
- * <li><em>Revoked.</em> The listeners have returned, and the hold closes. If the role's
- * task may still be running and there is another candidate, it closes one protocol period
- * later. The fields are already those of the first state, and a new grant opens a new
- * hold.</li>
+ * <li><em>Revoked.</em> The listeners have returned, and the hold closes. If there is
+ * another candidate, a role's hold closes one protocol period later, because its task may
+ * still be running. The fields are already those of the first state, and a new grant
+ * opens a new hold.</li>
  * </ol>
  * The tracker of a job passes through the same states, but publishes no events.
  *
@@ -51,16 +51,21 @@
  * For a reactive method, each subscription is a call.
  * <ol>
  * <li><em>Waiting.</em> After a start, {@code OwnerOnlyStartupGate} delays the call until
- * an owner is known or the startup timeout expires. Subscriptions, and event listeners
- * outside a transaction, wait on the gate's thread. Other calls wait on their own thread
- * if it may block.</li>
+ * an owner is known or the startup timeout expires. Most calls also stop waiting when
+ * another instance has kept the job for one protocol period. Subscriptions, and event
+ * listeners outside a transaction, wait on the gate's thread. Other calls wait on their
+ * own thread if it may block. After a brief pause of the owner, {@code NodeCandidacy}
+ * lets a call wait for the new claim, and {@code Takeover} does not count that
+ * claim.</li>
  * <li><em>Skipped.</em> {@code OwnerOnlyJobRegistry.tryBeginRun} has obtained no hold, or
  * {@code CronCalls} has found that the call's cron time precedes the {@code Takeover}, so
  * that the previous owner may have run it.</li>
  * <li><em>Running.</em> {@code OwnerOnlyRuns} closes the hold when the method has
  * returned and its {@code CompletionStage}, if any, is complete. The interceptor closes
  * that of a subscription at its end, or without Reactor after at most one protocol
- * period. A loss of ownership does not interrupt a call.</li>
+ * period. A loss of ownership does not interrupt a call. A listener runs without a hold
+ * while the job is only <em>reserved</em> for this instance, which is during its own
+ * release and after a brief pause.</li>
  * </ol>
  *
  * <h2>Locks</h2>
@@ -85,9 +90,11 @@
  * <h2>Invariants</h2>
  * <ol>
  * <li>A hold opens before a grant is published or a call begins, and closes after the
- * revocation or the call. The exceptions are a subscription without Reactor, and a thread
- * that is itself ending the application, for which the shutdown would otherwise wait
- * until its timeout.</li>
+ * revocation or the call. The exceptions are a listener of a reserved job, a subscription
+ * without Reactor, and a thread that is itself ending the application, for which the
+ * shutdown would otherwise wait until its timeout.</li>
+ * <li>A closing context does not wait long for a run that Spring does not await. The hold
+ * of that run stays open until the node stops.</li>
  * <li>One thread at a time calls the listeners of a role.</li>
  * <li>A listener that throws does not move the role.</li>
  * <li>An endpoint with a listed role starts only while that role is granted. If the

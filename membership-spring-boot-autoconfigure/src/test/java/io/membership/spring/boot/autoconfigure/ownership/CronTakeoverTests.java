@@ -12,9 +12,13 @@ import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.node.NodeEngine;
+import io.membership.spring.boot.autoconfigure.MockNodes;
 import io.membership.spring.boot.autoconfigure.internal.ZonedCronExpression;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.scheduling.support.CronExpression;
 
@@ -33,7 +37,7 @@ class CronTakeoverTests {
 
 	private final Ownership ownership = mock();
 
-	private final NodeCandidacy candidacy = new NodeCandidacy(this.node, this.ownership);
+	private final NodeCandidacy candidacy = new NodeCandidacy("job", this.node, this.ownership);
 
 	private Instant now = DUE.minusSeconds(30);
 
@@ -72,6 +76,22 @@ class CronTakeoverTests {
 	void lateCallForATimeBeforeTheTakeoverIsSkipped() {
 		takeOverAt(DUE.plusSeconds(2), Duration.ZERO);
 		assertThat(runsAt(DUE.plusSeconds(5))).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void timeDuringAPauseRunsOnlyIfNoOtherInstanceCanHaveRunIt(boolean isReserved) {
+		takeOverAt(DUE.minusSeconds(20), Duration.ZERO);
+		MemberUri self = MemberUri.of("new", 1);
+		given(this.node.myself())
+			.willReturn(new Member(self, MemberStatus.ALIVE, 1, Map.of(), Instant.EPOCH, null, null, null));
+		NodeEngine engine = MockNodes.engineOf(this.node);
+		given(engine.isReserved("job")).willReturn(isReserved);
+		given(this.ownership.owners(Ownership.WHOLE, 2)).willReturn(List.of(self, PREDECESSOR));
+		given(this.ownership.isMine()).willReturn(false);
+		this.takeover.update(this.candidacy);
+		given(this.ownership.isMine()).willReturn(true);
+		assertThat(runsAt(DUE.plusSeconds(1))).isEqualTo(isReserved);
 	}
 
 	@Test

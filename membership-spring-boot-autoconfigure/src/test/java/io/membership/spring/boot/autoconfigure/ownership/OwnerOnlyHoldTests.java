@@ -11,34 +11,24 @@ import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
 import io.membership.Membership;
-import io.membership.MembershipOptions;
 import io.membership.Ownership;
-import io.membership.node.NodeEngine;
 import io.membership.spring.boot.autoconfigure.MockNodes;
 import io.membership.spring.boot.ownership.OwnerOnly;
-import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.SmartLifecycle;
-import org.springframework.context.event.EventListener;
-import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
-import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
 /** Tests when calls and roles take and close their holds, on a mocked node. */
@@ -82,8 +72,8 @@ class OwnerOnlyHoldTests {
 	void nextOwnerMeasuresTheClockOfItsPredecessorOnce() {
 		given(this.ownership.isMine()).willReturn(false);
 		Takeover takeover = new Takeover(() -> Instant.EPOCH);
-		takeover.update(new NodeCandidacy(this.node, this.ownership));
-		takeover.update(new NodeCandidacy(this.node, this.ownership));
+		takeover.update(new NodeCandidacy("job", this.node, this.ownership));
+		takeover.update(new NodeCandidacy("job", this.node, this.ownership));
 		verify(this.node).probeUri(OTHER);
 	}
 
@@ -98,19 +88,6 @@ class OwnerOnlyHoldTests {
 				verify(ofCall).close();
 			})).isNotNull();
 		});
-	}
-
-	@ParameterizedTest
-	@CsvSource({ "job, 1", "other, 0" })
-	void roleOfAnEndpointGetsOnePeriodDespiteItsListener(String roleOfEndpoint, int periods) {
-		given(this.node.options()).willReturn(MembershipOptions.builder().build());
-		this.contextRunner.withPropertyValues("membership.ownership.roles=job")
-			.withBean(Listener.class)
-			.withBean(SmartLifecycleRoleController.class,
-					() -> new SmartLifecycleRoleController(List.of(roleOfEndpoint),
-							List.of(mock(SmartLifecycle.class))))
-			.run((context) -> await().until(() -> context.getBean(Listener.class).isLeader));
-		verify(NodeEngine.of(this.node), times(periods)).schedule(any(), any());
 	}
 
 	@Test
@@ -150,17 +127,6 @@ class OwnerOnlyHoldTests {
 
 		int runs() {
 			return this.runs.get();
-		}
-
-	}
-
-	static class Listener {
-
-		private volatile boolean isLeader;
-
-		@EventListener
-		void onChange(OwnershipChangedEvent event) {
-			this.isLeader = event.isMine();
 		}
 
 	}

@@ -24,7 +24,7 @@ class RoleYieldTests {
 
 	private final Ownership ownership = mock();
 
-	private final NodeCandidacy candidacy = new NodeCandidacy(mock(), this.ownership);
+	private final NodeCandidacy candidacy = new NodeCandidacy("job", mock(), this.ownership);
 
 	/** The tasks that are due one period after a release. */
 	private final List<Runnable> endsOfOffers = new ArrayList<>();

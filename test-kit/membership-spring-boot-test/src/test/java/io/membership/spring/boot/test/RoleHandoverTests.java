@@ -12,15 +12,12 @@ import io.membership.spring.boot.ownership.OwnershipChangedEvent;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
@@ -92,26 +89,15 @@ class RoleHandoverTests {
 	}
 
 	@Test
-	void roleMovesAsSoonAsItsListenerHasReturned() {
-		assertThat(isTakenWithin("queue", SHORT_GAP)).isTrue();
+	void roleMovesOnePeriodAfterItsListenerHasReturned() {
+		assertThat(isTakenWithin("queue", PERIOD.minus(SHORT_GAP))).isFalse();
+		assertThat(isTakenWithin("queue", SHORT_GAP.multipliedBy(2))).isTrue();
 	}
 
 	@Test
 	void roleWithoutAListenerOfItsOwnGetsOnePeriod() {
 		assertThat(isTakenWithin("reports", PERIOD.minus(SHORT_GAP))).isFalse();
 		assertThat(isTakenWithin("reports", SHORT_GAP.multipliedBy(2))).isTrue();
-	}
-
-	@ParameterizedTest
-	@ValueSource(classes = { AsyncConsumer.class, ReactiveConsumer.class })
-	void listenerThatContinuesOnAnotherThreadGetsOnePeriod(Class<?> listener) {
-		try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
-			child.setParent(this.context);
-			child.register(listener);
-			child.refresh();
-			assertThat(isTakenWithin("queue", PERIOD.minus(SHORT_GAP))).isFalse();
-			assertThat(isTakenWithin("queue", SHORT_GAP.multipliedBy(2))).isTrue();
-		}
 	}
 
 	@Test
@@ -165,25 +151,6 @@ class RoleHandoverTests {
 		@EventListener(condition = "#event.work() == 'queue'")
 		void onChange(OwnershipChangedEvent event) {
 			this.isRunning = event.isMine();
-		}
-
-	}
-
-	@EnableAsync
-	static class AsyncConsumer {
-
-		@Async
-		@EventListener(OwnershipChangedEvent.class)
-		void onChange() {
-		}
-
-	}
-
-	static class ReactiveConsumer {
-
-		@EventListener(OwnershipChangedEvent.class)
-		Mono<Void> onChange() {
-			return Mono.empty();
 		}
 
 	}
