@@ -2,9 +2,7 @@ package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 
-import io.membership.concurrent.Threads;
 import io.membership.support.Identity;
 import org.jspecify.annotations.Nullable;
 
@@ -21,20 +19,20 @@ public final class SnapshotListener implements TransactionExecutionListener {
 	/** The thread's transactions, the innermost first. */
 	private static final ThreadLocal<@Nullable Start> starts = new ThreadLocal<>();
 
-	private final DefaultIsolationProbe probe;
-
-	public SnapshotListener() {
-		this(Threads.threadPerTask("membership-cache-isolation"));
-	}
-
-	SnapshotListener(Executor probeExecutor) {
-		this.probe = new DefaultIsolationProbe(probeExecutor);
+	@Override
+	public void beforeBegin(TransactionExecution transaction) {
+		if (!transaction.isNested()) {
+			PersistenceScope.beginTransaction(transaction, transaction::isCompleted);
+		}
 	}
 
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-		// A savepoint keeps the snapshot of its transaction
-		if (failure == null && !transaction.isNested()) {
+		if (failure != null) {
+			PersistenceScope.end(transaction);
+		}
+		else if (!transaction.isNested()) {
+			// A savepoint keeps the snapshot of its transaction
 			starts.set(new Start(this, transaction, System.nanoTime(), innermost()));
 		}
 	}
@@ -54,6 +52,7 @@ public final class SnapshotListener implements TransactionExecutionListener {
 		if (start != null && Identity.isSame(start.transaction(), transaction)) {
 			starts.set(start.outer());
 		}
+		PersistenceScope.end(transaction);
 	}
 
 	/** Spring does not report the end of a transaction after some failed callbacks. */
@@ -91,8 +90,7 @@ public final class SnapshotListener implements TransactionExecutionListener {
 	/** Returns whether this thread may read from a snapshot, which can cost a query. */
 	static boolean mayReadFromSnapshot() {
 		List<Start> readable = readable();
-		return readable.isEmpty()
-				|| SnapshotIsolation.mayBeUsed(readable.size() > 1, readable.getFirst().listener().probe);
+		return readable.isEmpty() || SnapshotIsolation.mayBeUsed(readable.size() > 1);
 	}
 
 	private record Start(SnapshotListener listener, TransactionExecution transaction, long nanos,

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 
 /**
- * The entries that one transaction has loaded although their keys were evicted after it
- * began. If it reads from a snapshot, their values may be older than those evictions, so
- * its end removes them from this instance. Removing them at once would make a batch load
- * a key again for each row. Used by one thread at a time.
+ * The entries that one transaction or {@link PersistenceScope} has loaded although their
+ * keys were evicted after it began. If it reads from a snapshot, their values may be
+ * older than those evictions, so its end removes them from this instance. Removing them
+ * at once would make a batch load a key again for each row. Used by one thread at a time.
  */
 final class SnapshotLoads {
 
@@ -24,6 +24,8 @@ final class SnapshotLoads {
 
 	private final CacheMeters meters;
 
+	private final boolean outlivesCommit;
+
 	/** A computed value is stored after its source, and so it is removed after it. */
 	private final Map<CacheEntry, CacheChange> keys = new LinkedHashMap<>();
 
@@ -31,9 +33,15 @@ final class SnapshotLoads {
 
 	private @Nullable Boolean hasSnapshot;
 
-	SnapshotLoads(LocalEvictor localEvictor, CacheMeters meters) {
+	SnapshotLoads(LocalEvictor localEvictor, CacheMeters meters, boolean outlivesCommit) {
 		this.localEvictor = localEvictor;
 		this.meters = meters;
+		this.outlivesCommit = outlivesCommit;
+	}
+
+	/** Returns whether the removal follows the puts that a cache defers to the commit. */
+	boolean outlivesCommit() {
+		return this.outlivesCommit;
 	}
 
 	/**
@@ -67,11 +75,14 @@ final class SnapshotLoads {
 
 	void removeIfOutdated() {
 		if (hasSnapshot()) {
-			this.localEvictor.discard(List.copyOf(this.keys.values()));
-			this.localEvictor.discard(List.copyOf(this.clears.values()));
-			this.clears.values()
-				.forEach((clear) -> this.meters.countClear(clear.entries().cache(), ClearReason.OVERFLOW));
+			remove();
 		}
+	}
+
+	void remove() {
+		this.localEvictor.discard(List.copyOf(this.keys.values()));
+		this.localEvictor.discard(List.copyOf(this.clears.values()));
+		this.clears.values().forEach((clear) -> this.meters.countClear(clear.entries().cache(), ClearReason.OVERFLOW));
 	}
 
 }

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -13,7 +12,6 @@ import javax.sql.DataSource;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.membership.spring.boot.autoconfigure.internal.trace.ClusterEventTracing;
 import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -325,33 +323,24 @@ class SnapshotLoadsTests {
 		assertThat(cachedKeys()).containsOnly(1);
 	}
 
-	@Test
-	void levelOfLazyHibernateIsReadInTheBackgroundUntilItIsKnown() {
-		EntityManagerFactory factory = mock();
-		given(factory.getProperties()).willReturn(Map.of("hibernate.connection.provider_disables_autocommit", true));
-		EntityManager entities = mock();
-		given(entities.isOpen()).willReturn(true);
-		given(entities.getEntityManagerFactory()).willReturn(factory);
-		List<Runnable> probes = new ArrayList<>();
-		this.transactions.setTransactionExecutionListeners(List.of(new SnapshotListener(probes::add)));
-		this.database.level = Isolation.DEFAULT;
-		TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(entities));
+	/** A lazy Hibernate session would take a connection to tell its level. */
+	@ParameterizedTest
+	@EnumSource(names = { "DEFAULT", "READ_COMMITTED" })
+	void persistenceContextIsASnapshotWhoseLevelIsNotRead(Isolation declared) {
+		this.database.level = Isolation.READ_COMMITTED;
+		TransactionTemplate template = new TransactionTemplate(this.transactions);
+		template.setIsolationLevel(declared.value());
+		TransactionSynchronizationManager.bindResource(this, new EntityManagerHolder(mock(EntityManager.class)));
 		try {
-			run(this::loadAfterEviction);
-			run(this::loadAfterEviction);
+			template.executeWithoutResult((_) -> {
+				this.database.questions = 0;
+				loadAfterEviction();
+			});
 			assertThat(cachedKeys()).isEmpty();
 			assertThat(this.database.questions).isZero();
-			assertThat(probes).hasSize(1);
-			probes.removeFirst().run();
-			this.database.level = Isolation.READ_COMMITTED;
-			run(this::loadAfterEviction);
-			probes.removeFirst().run();
-			run(this::loadAfterEviction);
-			assertThat(cachedKeys()).containsOnly(1);
-			assertThat(probes).isEmpty();
 		}
 		finally {
-			TransactionSynchronizationManager.unbindResource(factory);
+			TransactionSynchronizationManager.unbindResource(this);
 		}
 	}
 
