@@ -20,6 +20,9 @@
  * <li><b>One transaction.</b> {@code TransactionChanges} has its evictions and deferred
  * puts, and {@code SnapshotLoads} the entries that it may have read from an old snapshot.
  * {@code BlockingTransaction} connects both to Spring's callbacks.</li>
+ * <li><b>One JPA persistence context.</b> It is a snapshot too, and can outlive a commit.
+ * A {@code PersistenceScope} encloses it, and has further {@code SnapshotLoads} for the
+ * evictions that no running transaction covers.</li>
  * <li><b>All caches.</b> {@code RecentEvictions} has the latest eviction of each key,
  * {@code DeferredRemovals} the removals that a loader may block, and
  * {@code BroadcastScheduler} the evictions that wait for the end of a transaction.</li>
@@ -75,8 +78,8 @@
  * <li>{@code LocalEvictor} sends nothing, even if the cache wraps another decorated
  * one.</li>
  * <li>A bound on memory removes more than necessary. An eviction that
- * {@code RecentEvictions} forgets counts for all keys, and too many keys in a transaction
- * or among the deferred removals become a clear.</li>
+ * {@code RecentEvictions} forgets counts for all keys, and too many keys in a
+ * transaction, in a persistence scope or among the deferred removals become a clear.</li>
  * </ol>
  * {@code CacheRaces} and {@code LocalQueueRaces} explore the interleavings.
  * {@code CacheAspectDetector} searches a fixed number of stack frames, so add no call
