@@ -197,20 +197,25 @@ class PersistenceContextTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "SUPPORTS, false", "REQUIRES_NEW, true" })
-	void listenerOfACommitNeedsANewPersistenceContextToFillTheCache(Propagation propagation, boolean isKept) {
+	@ValueSource(booleans = { false, true })
+	void listenerOfACommitNeedsANewPersistenceContextToFillTheCache(boolean hasNewTransaction) {
 		run((shop) -> {
 			shop.transaction(Propagation.REQUIRED, () -> {
 				shop.readBeforeChange();
 				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 					@Override
 					public void afterCompletion(int status) {
-						shop.transaction(propagation, () -> shop.price(1));
+						if (hasNewTransaction) {
+							shop.transaction(Propagation.REQUIRES_NEW, () -> shop.price(1));
+						}
+						else {
+							shop.price(1);
+						}
 					}
 				});
 			});
 			assertThat(shop.loads).hasValue(1);
-			assertThat(shop.isCached(1)).isEqualTo(isKept);
+			assertThat(shop.isCached(1)).isEqualTo(hasNewTransaction);
 			assertThat(shop.price(1)).isOne();
 		});
 	}
