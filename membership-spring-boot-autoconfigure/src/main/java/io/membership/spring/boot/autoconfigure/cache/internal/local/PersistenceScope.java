@@ -1,7 +1,6 @@
 package io.membership.spring.boot.autoconfigure.cache.internal.local;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 import io.membership.support.Identity;
@@ -34,7 +33,7 @@ public final class PersistenceScope {
 	private final @Nullable PersistenceScope outer;
 
 	/** A thread can use the caches of several application contexts. */
-	private @Nullable Map<LocalEvictor, SnapshotLoads> loads;
+	private @Nullable IdentityHashMap<LocalEvictor, SnapshotLoads> loads;
 
 	private PersistenceScope(Object owner, long nanos, BooleanSupplier isCompleted, @Nullable PersistenceScope outer) {
 		this.owner = owner;
