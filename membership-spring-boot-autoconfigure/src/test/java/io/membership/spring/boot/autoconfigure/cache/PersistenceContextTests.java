@@ -36,6 +36,8 @@ import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.MvcResult;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.test.web.servlet.setup.StandaloneMockMvcBuilder;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -216,6 +218,28 @@ class PersistenceContextTests {
 			});
 			assertThat(shop.loads).hasValue(1);
 			assertThat(shop.isCached(1)).isEqualTo(hasNewTransaction);
+			assertThat(shop.price(1)).isOne();
+		});
+	}
+
+	@Test
+	void transactionThatAListenerRefusesLeavesNoScopeOnItsThread() {
+		run((shop) -> {
+			TransactionExecutionListener refusal = new TransactionExecutionListener() {
+				@Override
+				public void beforeBegin(TransactionExecution transaction) {
+					throw new IllegalStateException("The lock is lost");
+				}
+			};
+			shop.request(() -> {
+				shop.readBeforeChange();
+				shop.transaction(Propagation.REQUIRED, () -> {
+					shop.transactions.addListener(refusal);
+					assertThatException().isThrownBy(() -> shop.transaction(Propagation.REQUIRES_NEW, shop::change))
+						.withMessage("The lock is lost");
+				});
+				assertThat(shop.price(1)).isZero();
+			});
 			assertThat(shop.price(1)).isOne();
 		});
 	}

@@ -24,6 +24,12 @@ public final class PersistenceScope {
 	/** The thread's scopes, the innermost first. */
 	private static final ThreadLocal<@Nullable PersistenceScope> scopes = new ThreadLocal<>();
 
+	/**
+	 * The thread's latest transaction that is about to begin without a context. It has no
+	 * scope yet, because Spring reports nothing further if a listener refuses it.
+	 */
+	private static final ThreadLocal<@Nullable Object> prepared = new ThreadLocal<>();
+
 	private final Object owner;
 
 	private final long nanos;
@@ -51,8 +57,16 @@ public final class PersistenceScope {
 	}
 
 	/** Must be called before the transaction binds its own persistence context. */
-	static void beginTransaction(Object transaction, BooleanSupplier isCompleted) {
+	static void prepareTransaction(Object transaction) {
 		if (PersistenceContexts.JPA_PRESENT && !PersistenceContexts.isAnyBound()) {
+			prepared.set(transaction);
+		}
+	}
+
+	/** Begins the scope of a transaction that has begun, if it has reused no context. */
+	static void beginTransaction(Object transaction, BooleanSupplier isCompleted) {
+		if (PersistenceContexts.JPA_PRESENT && Identity.isSame(prepared.get(), transaction)) {
+			prepared.remove();
 			scopes.set(new PersistenceScope(transaction, System.nanoTime(), isCompleted, innermost()));
 		}
 	}

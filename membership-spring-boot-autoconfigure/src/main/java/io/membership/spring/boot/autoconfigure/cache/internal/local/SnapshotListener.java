@@ -22,17 +22,15 @@ public final class SnapshotListener implements TransactionExecutionListener {
 	@Override
 	public void beforeBegin(TransactionExecution transaction) {
 		if (!transaction.isNested()) {
-			PersistenceScope.beginTransaction(transaction, transaction::isCompleted);
+			PersistenceScope.prepareTransaction(transaction);
 		}
 	}
 
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-		if (failure != null) {
-			PersistenceScope.end(transaction);
-		}
-		else if (!transaction.isNested()) {
-			// A savepoint keeps the snapshot of its transaction
+		// A savepoint keeps the snapshot of its transaction
+		if (failure == null && !transaction.isNested()) {
+			PersistenceScope.beginTransaction(transaction, transaction::isCompleted);
 			starts.set(new Start(this, transaction, System.nanoTime(), innermost()));
 		}
 	}
