@@ -97,7 +97,12 @@ sealed interface Frame {
 	/** The outcome of a request. The ordinal is the value on the wire. */
 	enum ReplyStatus {
 
-		OK, NO_RESPONDER, FAILED, QUEUE_FULL
+		OK, NO_RESPONDER, FAILED, QUEUE_FULL;
+
+		/** Returns the content that tells that the responder has not been called. */
+		byte[] refusal() {
+			return (this == QUEUE_FULL) ? new byte[] { 1 } : new byte[0];
+		}
 
 	}
 

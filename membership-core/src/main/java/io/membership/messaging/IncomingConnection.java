@@ -188,7 +188,8 @@ final class IncomingConnection implements FrameConnection.Endpoint {
 					() -> inbox.release(length));
 		}
 		return PartialContent.skipped(length, () -> {
-			reply.accept((inbox != null) ? ReplyStatus.QUEUE_FULL : ReplyStatus.NO_RESPONDER, new byte[0]);
+			ReplyStatus status = (inbox != null) ? ReplyStatus.QUEUE_FULL : ReplyStatus.NO_RESPONDER;
+			reply.accept(status, status.refusal());
 			onDone.run();
 		});
 	}

@@ -7,11 +7,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
+import io.membership.concurrent.Threads;
 import io.membership.delivery.EventBacklog;
 import io.membership.diagnostics.KeyAssignment;
 import io.membership.diagnostics.MembershipState;
@@ -126,6 +128,11 @@ final class AbsentEngine implements NodeEngine {
 	@Override
 	public boolean isClaimOpposed(String name) {
 		return false;
+	}
+
+	@Override
+	public Executor replyExecutor() {
+		return Threads.threadPerTask("membership-message-reply");
 	}
 
 	@Override

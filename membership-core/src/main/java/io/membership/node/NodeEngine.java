@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -188,6 +189,9 @@ public interface NodeEngine {
 	 * whole protocol period.
 	 */
 	boolean isClaimOpposed(String name);
+
+	/** Returns the threads that complete requests, whose callbacks may block. */
+	Executor replyExecutor();
 
 	boolean declinesWork();
 

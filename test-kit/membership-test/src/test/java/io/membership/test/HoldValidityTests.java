@@ -64,6 +64,22 @@ class HoldValidityTests {
 		assertThat(holdOn(owner).isValid()).isTrue();
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void pauseOfTheOnlyMemberLeavesAHoldValidUnlessAnotherStartsMeanwhile(boolean startsAnother) {
+		Instance only = this.cluster.form(1).instances.getFirst();
+		Ownership.Hold hold = holdOn(only);
+		only.host.suspend();
+		if (startsAnother) {
+			this.cluster.start();
+		}
+		this.network.run(Duration.ofSeconds(15));
+		assertThat(hold.isValid()).isTrue();
+		only.host.thaw();
+		this.network.run(PERIOD.multipliedBy(5));
+		assertThat(hold.isValid()).isEqualTo(!startsAnother);
+	}
+
 	@Test
 	void suspensionOfTheMachineInvalidatesAHold() {
 		Instance owner = this.cluster.form(3).instances.getLast();

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 import io.membership.Encryption;
 import io.membership.Membership;
+import io.membership.MessageException;
 import io.membership.MessageFailure;
 import io.membership.Messages;
 import io.membership.node.MembershipFacade;
@@ -112,6 +113,33 @@ class MessageReplyTests {
 		this.cluster.run(4);
 		assertThat(failures(this.server)).isEqualTo(Map.of(MessageFailure.QUEUE_FULL, MANY - 16L));
 		assertThat(this.log.warnings()).singleElement().asString().contains("Dropped a reply", "topic=later");
+	}
+
+	@Test
+	void requestWhoseReplyWasDroppedMayHaveRun() {
+		List<CompletableFuture<byte[]>> replies = request(this.client, this.server, "later", MANY);
+		this.cluster.run(1);
+		this.cluster.host(this.client).freeze();
+		this.openReplies.forEach((reply) -> reply.complete(PAGE));
+		this.cluster.run(4);
+		this.cluster.host(this.client).thaw();
+		this.cluster.run(2);
+		assertThat(replies.getLast().exceptionNow()).isInstanceOfSatisfying(MessageException.class, (failure) -> {
+			assertThat(failure.reason()).isEqualTo(MessageFailure.QUEUE_FULL);
+			assertThat(failure.mayHaveRun()).isTrue();
+		});
+	}
+
+	@Test
+	void requestThatAFullQueueHasRefusedHasNotRun() {
+		List<CompletableFuture<byte[]>> replies = IntStream.range(0, 4 * MANY)
+			.mapToObj((_) -> this.server.messages().request(uri(this.server), "later", PAGE, Duration.ofSeconds(5)))
+			.toList();
+		this.cluster.run(1);
+		assertThat(replies.getLast().exceptionNow()).isInstanceOfSatisfying(MessageException.class, (failure) -> {
+			assertThat(failure.reason()).isEqualTo(MessageFailure.QUEUE_FULL);
+			assertThat(failure.mayHaveRun()).isFalse();
+		});
 	}
 
 	@Test

@@ -42,7 +42,7 @@ final class MembershipKeyedCounters implements KeyedCounters {
 
 	private Instance startJob(ApplicationContext context) {
 		ShardedJob<long[]> job = context.getBean(ClusterShards.class)
-			.job("counters", (key) -> new long[] { this.database.getOrDefault(key, 0L) },
+			.writeBehind("counters", (key) -> new long[] { this.database.getOrDefault(key, 0L) },
 					(key, counter) -> this.database.put(key, counter[0]));
 		return new Instance(job.ownership(), context.getBean(MeterRegistry.class),
 				job.handle("add", Addition.class, Long.class, (counter, addition) -> counter[0] += addition.amount()));

@@ -6,9 +6,10 @@ import io.membership.MessageException;
 import io.membership.MessageFailure;
 
 /**
- * Reports that the application's code has thrown an exception on the owner of a key. The
- * message is that exception's. {@link #mayHaveRun()} is {@code false} if the owner could
- * not load the state or read the request.
+ * Reports that the application's code has thrown an exception on the owner of a key, or
+ * that a write-through job could not save the call's change. The message is that
+ * exception's. {@link #mayHaveRun()} is {@code false} if the owner could not load the
+ * state or read the request.
  */
 public final class HandlerException extends MessageException {
 

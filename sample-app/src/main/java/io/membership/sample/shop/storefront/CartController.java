@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Serves each cart on every storefront instance. The paths admit only names that fit into
- * the table, because a longer name would fail only later, when the cart is saved.
+ * the table.
  */
 @RestController
 @Profile("!inventory")

@@ -11,14 +11,14 @@ import io.membership.spring.boot.sharding.ShardedOperation;
 
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.context.annotation.Profile;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 
 /**
- * Keeps each customer's cart in the memory of one storefront instance. A cart is stored
- * only when it moves or is idle, so a crash loses the items that were added since it was
- * loaded.
+ * Keeps each customer's cart in the memory of one storefront instance. An addition is
+ * saved before it is confirmed, so a crash loses no item.
  */
 @Service
 @Profile("!inventory")
@@ -38,12 +38,12 @@ class Carts {
 	Carts(ClusterShards shards, JdbcClient jdbc, Membership membership) {
 		this.jdbc = jdbc;
 		this.membership = membership;
-		ShardedJob<Map<String, Integer>> carts = shards.job("carts", this::load, this::save);
+		ShardedJob<Items> carts = shards.writeThrough("carts", this::load, this::save);
 		this.add = carts.handle("add", String.class, Cart.class, (items, product) -> {
-			items.merge(product, 1, Integer::sum);
+			items.wanted().merge(product, 1, Integer::sum);
 			return toCart(items);
 		});
-		this.find = carts.handle("find", Void.class, Cart.class, (items, _) -> toCart(items));
+		this.find = carts.handleRead("find", Void.class, Cart.class, (items, _) -> toCart(items));
 	}
 
 	Cart add(String customer, String product) {
@@ -54,28 +54,44 @@ class Carts {
 		return this.find.send(customer, null, TIMEOUT).join();
 	}
 
-	private Cart toCart(Map<String, Integer> items) {
-		return new Cart(items, this.membership.myself().uri().toString());
+	private Cart toCart(Items items) {
+		return new Cart(items.wanted(), this.membership.myself().uri().toString());
 	}
 
-	private Map<String, Integer> load(String customer) {
-		Map<String, Integer> items = new TreeMap<>();
+	private Items load(String customer) {
+		Map<String, Integer> stored = new TreeMap<>();
 		this.jdbc.sql("SELECT product, quantity FROM cart_item WHERE customer = ?")
 			.param(customer)
-			.query((RowCallbackHandler) (row) -> items.put(row.getString("product"), row.getInt("quantity")));
-		return items;
+			.query((RowCallbackHandler) (row) -> stored.put(row.getString("product"), row.getInt("quantity")));
+		return new Items(new TreeMap<>(stored), stored);
 	}
 
-	/** Writes totals and not increments, because a save that fails is repeated. */
-	private void save(String customer, Map<String, Integer> items) {
-		items.forEach((product, quantity) -> {
-			int updated = this.jdbc.sql("UPDATE cart_item SET quantity = ? WHERE customer = ? AND product = ?")
-				.params(quantity, customer, product)
-				.update();
-			if (updated == 0) {
+	/** A quantity only grows, so it also serves as the version that fences its row. */
+	private void save(String customer, Items items) {
+		items.wanted().forEach((product, quantity) -> {
+			Integer stored = items.stored().put(product, quantity);
+			if (stored == null) {
 				this.jdbc.sql("INSERT INTO cart_item VALUES (?, ?, ?)").params(customer, product, quantity).update();
 			}
+			else if (!stored.equals(quantity)) {
+				update(customer, product, quantity, stored);
+			}
 		});
+	}
+
+	private void update(String customer, String product, int quantity, int stored) {
+		int updated = this.jdbc
+			.sql("UPDATE cart_item SET quantity = ? WHERE customer = ? AND product = ? AND quantity = ?")
+			.params(quantity, customer, product, stored)
+			.update();
+		if (updated == 0) {
+			throw new OptimisticLockingFailureException("Another instance has changed the cart");
+		}
+	}
+
+	/** The quantity of each product in a cart, and in its rows. */
+	private record Items(Map<String, Integer> wanted, Map<String, Integer> stored) {
+
 	}
 
 }

@@ -40,13 +40,13 @@ class CartTests {
 	}
 
 	@Test
-	void cartLosesItsUnsavedItemsWhenItsOwnerCrashes() {
+	void cartKeepsItsItemsWhenItsOwnerCrashes() {
 		TestInstance other = this.mesh.addInstance("b:3301");
 		String customer = customerOf(other, "crash");
 		this.carts.add(customer, "tea");
 
 		other.kill();
-		assertThat(this.carts.find(customer).items()).isEmpty();
+		assertThat(this.carts.find(customer).items()).isEqualTo(Map.of("tea", 1));
 	}
 
 	@Test

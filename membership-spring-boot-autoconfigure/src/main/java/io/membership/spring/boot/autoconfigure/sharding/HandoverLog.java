@@ -22,6 +22,8 @@ final class HandoverLog {
 
 	private int unfinished;
 
+	private int moved;
+
 	private int saved;
 
 	private int lost;
@@ -41,14 +43,17 @@ final class HandoverLog {
 	}
 
 	/**
-	 * @param outcome what has become of the state, or {@code null} if it does not count
+	 * @param result what has become of the state, or {@code null} if it does not count
 	 */
-	synchronized void end(JobCounters.@Nullable Outcome outcome) {
-		this.saved += (outcome == JobCounters.Outcome.STATE_SAVED) ? 1 : 0;
-		this.lost += (outcome == JobCounters.Outcome.STATE_LOST) ? 1 : 0;
-		if (--this.unfinished == 0 && this.saved + this.lost > 0) {
-			logger.info("Handed over keys of a sharded job: name={} saved={} lost={} duration={}ms", this.job,
-					this.saved, this.lost, TimeUnit.NANOSECONDS.toMillis(this.nanoTime.getAsLong() - this.startNanos));
+	synchronized void end(@Nullable Result result) {
+		this.moved += (result != null) ? 1 : 0;
+		this.saved += (result == Result.SAVED) ? 1 : 0;
+		this.lost += (result == Result.LOST) ? 1 : 0;
+		if (--this.unfinished == 0 && this.moved > 0) {
+			logger.info("Handed over keys of a sharded job: name={} keys={} saved={} lost={} duration={}ms", this.job,
+					this.moved, this.saved, this.lost,
+					TimeUnit.NANOSECONDS.toMillis(this.nanoTime.getAsLong() - this.startNanos));
+			this.moved = 0;
 			this.saved = 0;
 			this.lost = 0;
 		}
@@ -57,6 +62,12 @@ final class HandoverLog {
 	synchronized Progress progress() {
 		return new Progress(this.unfinished,
 				Duration.ofNanos((this.unfinished > 0) ? this.nanoTime.getAsLong() - this.startNanos : 0));
+	}
+
+	enum Result {
+
+		UNCHANGED, SAVED, LOST
+
 	}
 
 	/**

@@ -30,12 +30,15 @@ record KeyReply(Status status, byte[] content) {
 
 	/** The text has the names of the classes in its first line, and then the message. */
 	static KeyReply of(Status status, Throwable failure) {
-		String types = Stream
-			.<Class<?>>iterate(failure.getClass(), (type) -> type != Object.class, Class::getSuperclass)
-			.map(Class::getName)
-			.collect(Collectors.joining(" "));
+		String types = typeNames(failure).collect(Collectors.joining(" "));
 		String message = Objects.toString(failure.getMessage(), "");
 		return of(status, types + "\n" + message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)));
+	}
+
+	/** Returns the names of an exception's class and of its superclasses. */
+	static Stream<String> typeNames(Throwable failure) {
+		return Stream.<Class<?>>iterate(failure.getClass(), (type) -> type != Object.class, Class::getSuperclass)
+			.map(Class::getName);
 	}
 
 	/** Returns why the call has not succeeded. */
@@ -57,7 +60,7 @@ record KeyReply(Status status, byte[] content) {
 		return printable(new String(this.content, StandardCharsets.UTF_8));
 	}
 
-	private static String printable(String text) {
+	static String printable(String text) {
 		return text.replaceAll("\\p{Cc}", " ");
 	}
 
@@ -91,6 +94,7 @@ record KeyReply(Status status, byte[] content) {
 		/** The state could not be loaded, or the request could not be read. */
 		PREPARATION_FAILED(4),
 
+		/** The handler has thrown, or its change could not be saved. */
 		HANDLER_FAILED(5);
 
 		private final byte code;

@@ -25,6 +25,10 @@ record KeyRequest(String key, String operation, int timeoutMillis, byte[] envelo
 	/** Leaves room for the longest key and name, at three bytes for each character. */
 	static final int MAX_ENVELOPE_BYTES = Messages.MAX_CONTENT_BYTES - 4096;
 
+	KeyRequest withKey(String other) {
+		return new KeyRequest(other, this.operation, this.timeoutMillis, this.envelope);
+	}
+
 	byte[] encode() {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream(this.envelope.length + this.key.length()
 				+ this.operation.length() + Byte.BYTES + Integer.BYTES + 2 * Short.BYTES);

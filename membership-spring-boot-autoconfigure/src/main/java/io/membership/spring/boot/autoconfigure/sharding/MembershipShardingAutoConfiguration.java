@@ -1,5 +1,7 @@
 package io.membership.spring.boot.autoconfigure.sharding;
 
+import java.time.Duration;
+
 import io.membership.Membership;
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
@@ -45,17 +47,32 @@ public final class MembershipShardingAutoConfiguration {
 		int maxKeys = InvalidMembershipPropertyException.requireInRange(
 				MembershipShardingProperties.PREFIX + ".max-keys", sharding.getMaxKeys(), Integer.MAX_VALUE,
 				"Use the number of states that fit into the heap.");
-		if (!sharding.getIdleTimeout().isPositive()) {
-			throw new InvalidMembershipPropertyException(MembershipShardingProperties.PREFIX + ".idle-timeout",
-					sharding.getIdleTimeout(), "The idle timeout must be positive", "Use a duration such as 2m.");
-		}
 		ShardSettings settings = new ShardSettings(ownership.getWeight(), ownership.getMinimumMembers(),
-				deadline.remaining(), sharding.getIdleTimeout(), maxKeys);
+				deadline.remaining(), requirePositive("idle-timeout", sharding.getIdleTimeout(), "2m"), maxKeys,
+				requirePositive("write-behind-delay", sharding.getWriteBehindDelay(), "5s"));
 		DefaultClusterShards shards = new DefaultClusterShards(context, membership,
 				platform.getIfAvailable(() -> Platform.REAL), settings, new MessageTracing(tracing.getIfUnique()),
 				deadline);
-		context.addApplicationListener(shards.createListener());
+		context.addApplicationListener(shards.lifecycle().createListener());
 		return shards;
+	}
+
+	private static Duration requirePositive(String property, Duration value, String example) {
+		if (!value.isPositive()) {
+			throw new InvalidMembershipPropertyException(MembershipShardingProperties.PREFIX + "." + property, value,
+					"The duration must be positive", "Use a duration such as " + example + ".");
+		}
+		return value;
+	}
+
+	@Bean("membership.shardWithdrawalStep")
+	ShardLifecycle.WithdrawalStep membershipShardWithdrawalStep(ConfigurableApplicationContext context) {
+		// A parent context stops its own jobs
+		return new ShardLifecycle.WithdrawalStep(context.getBeansOfType(DefaultClusterShards.class, false, false)
+			.values()
+			.stream()
+			.map(DefaultClusterShards::lifecycle)
+			.toList());
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -13,17 +13,24 @@ public class MembershipShardingProperties {
 	static final String PREFIX = "membership.sharding";
 
 	/**
-	 * Time without a call after which the state of a key is saved and dropped. If a
-	 * duration suffix is not specified, seconds are used.
+	 * Time without a call after which the state of a key is dropped. If a duration suffix
+	 * is not specified, seconds are used.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration idleTimeout = Duration.ofMinutes(2);
 
 	/**
 	 * Number of keys that each sharded job keeps in this instance's memory. Above it, the
-	 * least recently used keys are saved and dropped.
+	 * least recently used keys are dropped.
 	 */
 	private int maxKeys = 100_000;
+
+	/**
+	 * Time within which a write-behind job saves a changed key. If a duration suffix is
+	 * not specified, seconds are used.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration writeBehindDelay = Duration.ofSeconds(5);
 
 	public Duration getIdleTimeout() {
 		return this.idleTimeout;
@@ -39,6 +46,14 @@ public class MembershipShardingProperties {
 
 	public void setMaxKeys(int maxKeys) {
 		this.maxKeys = maxKeys;
+	}
+
+	public Duration getWriteBehindDelay() {
+		return this.writeBehindDelay;
+	}
+
+	public void setWriteBehindDelay(Duration writeBehindDelay) {
+		this.writeBehindDelay = writeBehindDelay;
 	}
 
 }

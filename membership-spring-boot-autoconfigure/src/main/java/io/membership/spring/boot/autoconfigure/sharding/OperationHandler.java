@@ -2,6 +2,7 @@ package io.membership.spring.boot.autoconfigure.sharding;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.ReceivedMessage;
@@ -27,47 +28,64 @@ final class OperationHandler<S, Q, R> {
 
 	private final BiFunction<? super S, ? super Q, ? extends @Nullable R> handler;
 
+	private final boolean writes;
+
 	private final MessageCodec codec;
 
 	private final MessageTracing tracing;
 
 	/**
 	 * @param label names the operation in traces and logs
+	 * @param writes whether the handler may change the state
 	 */
 	OperationHandler(String label, Class<Q> requestType, Class<R> replyType,
-			BiFunction<? super S, ? super Q, ? extends @Nullable R> handler, MessageCodec codec,
+			BiFunction<? super S, ? super Q, ? extends @Nullable R> handler, boolean writes, MessageCodec codec,
 			MessageTracing tracing) {
 		this.label = label;
 		this.requestType = requestType;
 		this.replyType = replyType;
 		this.handler = handler;
+		this.writes = writes;
 		this.codec = codec;
 		this.tracing = tracing;
 	}
 
-	/** Must be called in the key's turn. */
-	KeyReply run(KeyRequest request, MemberUri caller, LoadedKeys<S> keys) {
-		return this.tracing
-			.respond(new ReceivedMessage(caller, this.label, request.envelope()),
-					Envelope.traceHeaders(request.envelope()),
-					() -> CompletableFuture.completedFuture(invoke(request, keys)))
-			.resultNow();
+	boolean writes() {
+		return this.writes;
+	}
+
+	/**
+	 * Must be called in the key's turn. Throws nothing.
+	 * @param state returns {@code null} if this instance may not use the key
+	 */
+	KeyReply run(KeyRequest request, MemberUri caller, Supplier<@Nullable S> state, int maxReplyBytes) {
+		try {
+			return this.tracing
+				.respond(new ReceivedMessage(caller, this.label, request.envelope()),
+						Envelope.traceHeaders(request.envelope()),
+						() -> CompletableFuture.completedFuture(invoke(request, state, maxReplyBytes)))
+				.resultNow();
+		}
+		catch (RuntimeException ex) {
+			// The application's observation handler may have thrown after the call
+			return KeyReply.of(KeyReply.Status.HANDLER_FAILED, ex);
+		}
 	}
 
 	@SuppressWarnings({ "unchecked", "NullAway" }) // The request is what its caller has
 													// sent
-	private KeyReply invoke(KeyRequest request, LoadedKeys<S> keys) {
+	private KeyReply invoke(KeyRequest request, Supplier<@Nullable S> states, int maxReplyBytes) {
 		KeyReply.Status statusOfFailure = KeyReply.Status.PREPARATION_FAILED;
 		try {
 			Q value = (Q) this.codec.read(request.envelope(), this.requestType);
-			S state = keys.stateForCall(request.key());
+			S state = states.get();
 			if (state == null) {
 				return KeyHost.MOVING;
 			}
 			statusOfFailure = KeyReply.Status.HANDLER_FAILED;
 			byte[] reply = Envelope.wrap("", this.codec.write(this.handler.apply(state, value), this.replyType));
-			Assert.state(reply.length <= KeyRequest.MAX_ENVELOPE_BYTES, () -> "The reply has " + reply.length
-					+ " bytes, but at most " + KeyRequest.MAX_ENVELOPE_BYTES + " are allowed");
+			Assert.state(reply.length <= maxReplyBytes,
+					() -> "The reply has " + reply.length + " bytes, but at most " + maxReplyBytes + " are allowed");
 			return new KeyReply(KeyReply.Status.OK, reply);
 		}
 		catch (Throwable ex) {

@@ -104,7 +104,7 @@ class DashboardShardingBrowserTests {
 	}
 
 	private ShardedJob<String> declare(ConfigurableApplicationContext instance) {
-		return instance.getBean(ClusterShards.class).job("rooms", (key) -> key, (_, _) -> this.saves.join());
+		return instance.getBean(ClusterShards.class).writeBehind("rooms", (key) -> key, (_, _) -> this.saves.join());
 	}
 
 	private static ShardedOperation<Void, String> serve(ShardedJob<String> job) {

@@ -118,10 +118,12 @@ class MessageTracingTests {
 
 	@Test
 	void callByKeyContinuesTheCallersTrace() {
-		ShardedJob<String> clientJob = this.client.getBean(ClusterShards.class).job("rooms", (key) -> key, (_, _) -> {
-		});
-		ShardedJob<String> serverJob = this.server.getBean(ClusterShards.class).job("rooms", (key) -> key, (_, _) -> {
-		});
+		ShardedJob<String> clientJob = this.client.getBean(ClusterShards.class)
+			.writeThrough("rooms", (key) -> key, (_, _) -> {
+			});
+		ShardedJob<String> serverJob = this.server.getBean(ClusterShards.class)
+			.writeThrough("rooms", (key) -> key, (_, _) -> {
+			});
 		ShardedOperation<Void, String> trace = clientJob.handle("trace", Void.class, String.class,
 				(_, _) -> "handled by the caller");
 		serverJob.handle("trace", Void.class, String.class, (_, _) -> currentTrace());

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.sharding;
 
 import java.util.HexFormat;
+import java.util.List;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,25 @@ class KeyMessageFormatTests {
 		assertThat(new KeyRequest("k", "op", 1000, HEX.parseHex("01000037")).encode()).isEqualTo(encoded);
 		assertThat(KeyRequest.decode(encoded)).usingRecursiveComparison()
 			.isEqualTo(new KeyRequest("k", "op", 1000, HEX.parseHex("01000037")));
+	}
+
+	@Test
+	void groupHasVersionOne() {
+		KeyRequest call = new KeyRequest("k", "op", 1000, HEX.parseHex("01000037"));
+		KeyRequest group = CallGroups.join(List.of(call, call));
+		assertThat(group.operation()).isEqualTo("\tgroup/1");
+		assertThat(group.envelope())
+			.isEqualTo(HEX.parseHex(("0000000f" + "01" + "000003e8" + "0000" + "00026f70" + "01000037").repeat(2)));
+		assertThat(CallGroups.split(group)).usingRecursiveComparison().isEqualTo(List.of(call, call));
+		assertThat(CallGroups.joinReplies(2, List.of(KeyReply.of(KeyReply.Status.TRY_AGAIN, "x"))).encode())
+			.isEqualTo(HEX.parseHex("00" + "00000002" + "0178"));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "", "00", "ffffffff", "7fffffff01", "0000000000000000" })
+	void malformedGroupIsRejected(String hex) {
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> CallGroups.split(new KeyRequest("k", "\tgroup/1", 1, HEX.parseHex(hex))));
 	}
 
 	@Test

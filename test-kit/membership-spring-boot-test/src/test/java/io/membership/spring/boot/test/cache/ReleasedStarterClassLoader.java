@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Loads the core and the auto-configuration of a release. Spring and the classes of the
  * tests are shared with the current code.
  */
-final class ReleasedStarterClassLoader extends URLClassLoader {
+public final class ReleasedStarterClassLoader extends URLClassLoader {
 
-	static final ReleasedStarterClassLoader LATEST = new ReleasedStarterClassLoader("membership-core.jar",
+	public static final ReleasedStarterClassLoader LATEST = new ReleasedStarterClassLoader("membership-core.jar",
 			"membership-spring-boot-autoconfigure.jar");
 
 	private ReleasedStarterClassLoader(String core, String autoConfiguration) {

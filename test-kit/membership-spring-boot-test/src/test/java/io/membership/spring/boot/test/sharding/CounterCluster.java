@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -29,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -40,7 +42,7 @@ final class CounterCluster implements AutoCloseable {
 
 	static final List<String> KEYS = IntStream.range(0, 40).mapToObj((key) -> "key-" + key).toList();
 
-	final VirtualNetwork network = new VirtualNetwork(7);
+	final VirtualNetwork network;
 
 	final Map<String, Integer> database = new ConcurrentHashMap<>();
 
@@ -50,8 +52,51 @@ final class CounterCluster implements AutoCloseable {
 
 	final Queue<Runnable> duringLoads = new ConcurrentLinkedQueue<>();
 
+	final Queue<Runnable> duringCalls = new ConcurrentLinkedQueue<>();
+
+	final Queue<Runnable> duringSaves = new ConcurrentLinkedQueue<>();
+
+	final AtomicInteger saves = new AtomicInteger();
+
+	final AtomicInteger closedStates = new AtomicInteger();
+
+	private final boolean writesThrough;
+
+	private int hosts;
+
+	/** Creates a cluster whose job writes behind. */
+	CounterCluster() {
+		this(7, false);
+	}
+
+	CounterCluster(long seed, boolean writesThrough) {
+		this.network = new VirtualNetwork(seed);
+		this.writesThrough = writesThrough;
+	}
+
+	static CounterCluster writingThrough() {
+		return new CounterCluster(7, true);
+	}
+
+	/** Gives a context the settings for a further host, and returns that host. */
+	VirtualHost configure(GenericApplicationContext context, String... properties) {
+		String address = "10.0.0." + ++this.hosts;
+		TestPropertyValues
+			.of("membership.advertise.host=" + address, "membership.seeds=10.0.0.1:3301",
+					"membership.messages.allow-unprotected=true")
+			.and(properties)
+			.applyTo(context);
+		context.registerBean(JsonMapper.class, JsonMapper::shared);
+		return this.network.host(address);
+	}
+
+	void failToSaveFor(Duration outage) {
+		Duration end = this.network.elapsed().plus(outage);
+		this.failsToSave = (_) -> this.network.elapsed().compareTo(end) < 0;
+	}
+
 	Instance start(String... properties) {
-		Instance instance = new Instance("10.0.0." + (this.instances.size() + 1), properties);
+		Instance instance = new Instance(properties);
 		this.instances.add(instance);
 		return instance;
 	}
@@ -73,6 +118,25 @@ final class CounterCluster implements AutoCloseable {
 		this.instances.reversed().forEach((instance) -> instance.context.close());
 	}
 
+	private static void runNext(Queue<Runnable> actions) {
+		Optional.ofNullable(actions.poll()).ifPresent(Runnable::run);
+	}
+
+	final class Counter implements AutoCloseable {
+
+		int value;
+
+		Counter(int value) {
+			this.value = value;
+		}
+
+		@Override
+		public void close() {
+			CounterCluster.this.closedStates.incrementAndGet();
+		}
+
+	}
+
 	final class Instance {
 
 		final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
@@ -85,19 +149,15 @@ final class CounterCluster implements AutoCloseable {
 
 		final ClusterShards shards;
 
-		final ShardedJob<int[]> job;
+		final ShardedJob<Counter> job;
 
 		final ShardedOperation<Integer, Integer> add;
 
-		Instance(String address, String... properties) {
-			this.host = CounterCluster.this.network.host(address);
-			TestPropertyValues
-				.of("membership.advertise.host=" + address, "membership.seeds=10.0.0.1:3301",
-						"membership.messages.allow-unprotected=true")
-				.and(properties)
-				.applyTo(this.context);
+		private final ShardedOperation<Void, Integer> read;
+
+		Instance(String... properties) {
+			this.host = configure(this.context, properties);
 			this.context.registerBean(Platform.class, () -> this.host);
-			this.context.registerBean(JsonMapper.class, JsonMapper::shared);
 			if (List.of(properties).contains("awaits-readiness")) {
 				this.context.registerBean("springApplicationArguments", Object.class);
 			}
@@ -107,22 +167,31 @@ final class CounterCluster implements AutoCloseable {
 			this.context.getBeansOfType(MeterBinder.class).values().forEach((binder) -> binder.bindTo(this.meters));
 			this.node = this.context.getBean(Membership.class);
 			this.shards = this.context.getBean(ClusterShards.class);
-			this.job = this.shards.job("counters", this::load, this::save);
+			this.job = CounterCluster.this.writesThrough ? this.shards.writeThrough("counters", this::load, this::save)
+					: this.shards.writeBehind("counters", this::load, this::save);
 			this.add = this.job.handle("add", Integer.class, Integer.class, (counter, amount) -> {
+				runNext(CounterCluster.this.duringCalls);
 				Assert.isTrue(amount >= 0, "The amount is negative");
-				return counter[0] += amount;
+				return counter.value += amount;
 			});
+			this.read = this.job.handleRead("read", Void.class, Integer.class, (counter, _) -> counter.value);
 		}
 
-		private int[] load(String key) {
-			Optional.ofNullable(CounterCluster.this.duringLoads.poll()).ifPresent(Runnable::run);
+		private Counter load(String key) {
+			runNext(CounterCluster.this.duringLoads);
 			Assert.state(!key.equals("unreadable"), "The row is damaged");
-			return new int[] { CounterCluster.this.database.getOrDefault(key, 0) };
+			return new Counter(CounterCluster.this.database.getOrDefault(key, 0));
 		}
 
-		private void save(String key, int[] counter) {
+		private void save(String key, Counter counter) {
+			runNext(CounterCluster.this.duringSaves);
 			Assert.state(!CounterCluster.this.failsToSave.test(key), "The database is down");
-			CounterCluster.this.database.put(key, counter[0]);
+			CounterCluster.this.database.put(key, counter.value);
+			CounterCluster.this.saves.incrementAndGet();
+		}
+
+		CompletableFuture<Integer> read(String key) {
+			return this.read.send(key, null, TIMEOUT);
 		}
 
 		CompletableFuture<Integer> increment(String key) {

@@ -203,19 +203,12 @@ class ShardedCallTests {
 	}
 
 	@Test
-	void callsThatWaitFailWhenTheirInstanceHasStopped() {
-		Instance only = this.cluster.form(1, "membership.decline-work=true");
-		CompletableFuture<Integer> waiting = only.increment("key");
-		only.context.close();
-		assertThat(failureOf(waiting).reason()).isEqualTo(MessageFailure.NOT_RUNNING);
-		assertThat(failureOf(only.increment("key")).reason()).isEqualTo(MessageFailure.NOT_RUNNING);
-	}
-
-	@Test
 	void mistakesAreRejected() {
 		Instance only = this.cluster.start();
-		assertThatIllegalStateException().isThrownBy(() -> only.shards.job("counters", (key) -> key, (_, _) -> {
-		})).withMessageContaining("declared twice");
+		assertThatIllegalStateException()
+			.isThrownBy(() -> only.shards.writeThrough("counters", (key) -> key, (_, _) -> {
+			}))
+			.withMessageContaining("declared twice");
 		assertThatIllegalStateException()
 			.isThrownBy(() -> only.job.handle("add", Void.class, Void.class, (_, _) -> null));
 		assertThatIllegalArgumentException().isThrownBy(() -> only.increment("k".repeat(1025)));
@@ -223,7 +216,8 @@ class ShardedCallTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "membership.sharding.max-keys", "membership.sharding.idle-timeout" })
+	@ValueSource(strings = { "membership.sharding.max-keys", "membership.sharding.idle-timeout",
+			"membership.sharding.write-behind-delay" })
 	void invalidPropertyFailsTheStartup(String property) {
 		assertThatException().isThrownBy(() -> this.cluster.start(property + "=0"))
 			.havingRootCause()

@@ -163,7 +163,7 @@ class ShardedConcurrencyTests {
 			this.context.refresh();
 			Map<String, Integer> database = ShardedConcurrencyTests.this.database;
 			this.job = this.context.getBean(ClusterShards.class)
-				.job("counters", (key) -> alone(key, () -> new Counter(key, database.getOrDefault(key, 0))),
+				.writeBehind("counters", (key) -> alone(key, () -> new Counter(key, database.getOrDefault(key, 0))),
 						(key, counter) -> alone(key, () -> database.put(key, counter.value)));
 			this.increment = this.job.handle("increment", Void.class, Integer.class, (counter, _) -> {
 				this.increments.incrementAndGet();

@@ -2,7 +2,6 @@ package io.membership.spring.boot.test.sharding;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 import io.membership.spring.boot.test.sharding.CounterCluster.Instance;
 import io.membership.test.VirtualNetwork;
@@ -36,7 +35,7 @@ class ShardedStateTests {
 		Instance second = this.cluster.instances.getLast();
 		assertThat(second.incrementAll()).containsOnly(2);
 		assertThat(output.toString().substring(logged))
-			.containsOnlyOnce("Handed over keys of a sharded job: name=counters saved=");
+			.containsOnlyOnce("Handed over keys of a sharded job: name=counters keys=");
 		assertThat(first.loadedKeys() + second.loadedKeys()).isEqualTo(KEYS.size());
 		second.context.close();
 		assertThat(first.incrementAll()).containsOnly(3);
@@ -48,15 +47,16 @@ class ShardedStateTests {
 		Instance first = this.cluster.form(2);
 		first.incrementAll();
 		this.cluster.form(1);
-		assertThat(this.cluster.database.keySet()).isNotEmpty()
-			.allMatch(this.cluster.instances.getLast().job.ownership()::isMine);
+		assertThat(KEYS).filteredOn(this.cluster.instances.getLast().job.ownership()::isMine)
+			.isNotEmpty()
+			.hasSize(this.cluster.closedStates.get());
 	}
 
 	@Test
 	void lastInstanceWaitsForItsSavesAtShutdown() {
 		Instance only = this.cluster.form(1);
 		only.incrementAll();
-		failToSaveFor(Duration.ofSeconds(8));
+		this.cluster.failToSaveFor(Duration.ofSeconds(8));
 		only.context.close();
 		assertThat(this.cluster.database).hasSameSizeAs(KEYS);
 	}
@@ -72,7 +72,7 @@ class ShardedStateTests {
 	void nextOwnerWaitsForASaveThatFailsAtFirst() {
 		Instance first = this.cluster.form(2);
 		first.incrementAll();
-		failToSaveFor(Duration.ofSeconds(10));
+		this.cluster.failToSaveFor(Duration.ofSeconds(10));
 		first.job.ownership().withdraw();
 		assertThat(first.incrementAll()).containsOnly(2);
 		assertThat(first.count("states", "save-failed")).isPositive();
@@ -83,7 +83,7 @@ class ShardedStateTests {
 		Instance first = this.cluster.form(2);
 		String key = first.ownKey();
 		first.increment(key).join();
-		failToSaveFor(Duration.ofSeconds(40));
+		this.cluster.failToSaveFor(Duration.ofSeconds(40));
 		first.job.ownership().withdraw();
 		this.network.run(Duration.ofSeconds(60));
 		assertThat(this.cluster.database).isEmpty();
@@ -116,7 +116,7 @@ class ShardedStateTests {
 		first.host.thaw();
 		assertThat(first.incrementAll()).containsOnly(2);
 		this.network.run(Duration.ofSeconds(5));
-		assertThat(this.cluster.database).isEmpty();
+		assertThat(this.cluster.closedStates).hasValue(0);
 	}
 
 	@Test
@@ -133,7 +133,8 @@ class ShardedStateTests {
 
 	@Test
 	void minorityOfAPartitionDoesNotSave() {
-		Instance isolated = this.cluster.form(3, "membership.ownership.minimum-members=2");
+		Instance isolated = this.cluster.form(3, "membership.ownership.minimum-members=2",
+				"membership.sharding.write-behind-delay=15");
 		isolated.increment(isolated.ownKey()).join();
 		this.network.isolate(List.of(isolated.host));
 		this.network.run(Duration.ofSeconds(20));
@@ -149,7 +150,7 @@ class ShardedStateTests {
 			this.network.run(Duration.ofSeconds(10));
 			only.increment("busy").join();
 		}
-		assertThat(this.cluster.database).containsOnlyKeys(KEYS);
+		assertThat(this.cluster.database).containsKeys(KEYS.toArray(String[]::new));
 		assertThat(only.loadedKeys()).isOne();
 	}
 
@@ -157,7 +158,7 @@ class ShardedStateTests {
 	void idleKeyIsKeptUntilItCanBeSaved() {
 		Instance only = this.cluster.form(1, "membership.sharding.idle-timeout=5");
 		only.incrementAll();
-		failToSaveFor(Duration.ofMinutes(2));
+		this.cluster.failToSaveFor(Duration.ofMinutes(2));
 		this.network.run(Duration.ofMinutes(3));
 		assertThat(this.cluster.database).hasSameSizeAs(KEYS);
 	}
@@ -172,25 +173,15 @@ class ShardedStateTests {
 			this.network.run(Duration.ofMillis(1));
 		}
 		assertThat(only.loadedKeys()).isLessThanOrEqualTo(11);
-		assertThat(this.cluster.database).doesNotContainKey("busy");
+		assertThat(only.count("states", "loaded")).isEqualTo(KEYS.size() + 1);
 		assertThat(only.incrementAll()).containsOnly(2);
-	}
-
-	@Test
-	void newKeysWaitWhileNoKeyCanBeSaved() {
-		Instance only = this.cluster.form(1, "membership.sharding.max-keys=10");
-		failToSaveFor(Duration.ofSeconds(10));
-		List<CompletableFuture<Integer>> replies = KEYS.stream().map(only::increment).toList();
-		this.network.run(Duration.ofSeconds(5));
-		assertThat(only.loadedKeys()).isEqualTo(20);
-		assertThat(replies).map(CompletableFuture::join).containsOnly(1);
 	}
 
 	@Test
 	void newKeyGetsRoomAfterAnOutageAlthoughAllLoadedKeysStayInUse() {
 		Instance only = this.cluster.form(1, "membership.sharding.max-keys=10");
 		List<String> busy = KEYS.subList(0, 20);
-		failToSaveFor(Duration.ofSeconds(5));
+		this.cluster.failToSaveFor(Duration.ofSeconds(5));
 		for (int i = 0; i < 10; i++) {
 			busy.forEach((key) -> only.increment(key).join());
 			this.network.run(Duration.ofSeconds(1));
@@ -220,6 +211,7 @@ class ShardedStateTests {
 			return null;
 		}).send("key", null, TIMEOUT).join();
 		assertThat(only.increment("key").join()).isEqualTo(11);
+		assertThat(this.cluster.closedStates).hasValue(1);
 	}
 
 	@Test
@@ -230,11 +222,6 @@ class ShardedStateTests {
 		assertThat(this.cluster.database).hasSameSizeAs(KEYS);
 		only.context.start();
 		assertThat(only.incrementAll()).containsOnly(2);
-	}
-
-	private void failToSaveFor(Duration outage) {
-		Duration end = this.network.elapsed().plus(outage);
-		this.cluster.failsToSave = (_) -> this.network.elapsed().compareTo(end) < 0;
 	}
 
 }

@@ -45,8 +45,9 @@ class ShardingAutoConfigurationTests {
 		this.runner.withBean(JsonMapper.class, JsonMapper::new)
 			.withPropertyValues("membership.messages.allow-unprotected=true")
 			.run((context) -> {
-				ShardedJob<String> job = context.getBean(ClusterShards.class).job("prices", (key) -> key, (_, _) -> {
-				});
+				ShardedJob<String> job = context.getBean(ClusterShards.class)
+					.writeThrough("prices", (key) -> key, (_, _) -> {
+					});
 				ShardedOperation<Price, Void> change = job.handle("change", Price.class, Void.class, (_, _) -> null);
 				ShardedOperation<Void, Price> read = job.handle("read", Void.class, Price.class,
 						(_, _) -> new Price(450));

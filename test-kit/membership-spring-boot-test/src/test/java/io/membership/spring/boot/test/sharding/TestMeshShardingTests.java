@@ -85,7 +85,7 @@ class TestMeshShardingTests {
 		private final ShardedOperation<Void, Integer> increment;
 
 		Counters(ClusterShards shards) {
-			this.job = shards.job("counters", (key) -> new AtomicInteger(stored.getOrDefault(key, 0)),
+			this.job = shards.writeThrough("counters", (key) -> new AtomicInteger(stored.getOrDefault(key, 0)),
 					(key, counter) -> stored.put(key, counter.get()));
 			this.increment = this.job.handle("increment", Void.class, Integer.class,
 					(counter, _) -> counter.incrementAndGet());

@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unloads the marked keys of one job, a few at a time, so that the keys that stay still
- * get connections to the database. Thread-safe.
+ * Saves and unloads the keys of one job, a few at a time, so that the application still
+ * gets connections to the database. Thread-safe.
  */
-final class KeyUnloader {
+final class SaveWorkers {
 
-	static final int MAX_PARALLEL_SAVES = 16;
+	private static final int NORMAL_WORKERS = 16;
+
+	private static final int URGENT_WORKERS = 64;
 
 	private final Deque<String> waiting = new ArrayDeque<>();
 
@@ -25,13 +27,15 @@ final class KeyUnloader {
 
 	private final Executor executor;
 
-	private final Consumer<String> unload;
+	private final Consumer<String> visit;
+
+	private int limit = NORMAL_WORKERS;
 
 	private int workers;
 
-	KeyUnloader(Executor executor, Consumer<String> unload) {
+	SaveWorkers(Executor executor, Consumer<String> visit) {
 		this.executor = executor;
-		this.unload = unload;
+		this.visit = visit;
 	}
 
 	/** Adds keys for which another instance may wait. */
@@ -43,11 +47,24 @@ final class KeyUnloader {
 		add(keys, this.waiting::addLast);
 	}
 
+	/**
+	 * Uses more workers for the rest of a move that might not end in time. That happens
+	 * if the database has become slower since the backlog was admitted.
+	 */
+	void adapt(boolean isMoving, boolean isTooSlow) {
+		synchronized (this) {
+			if (!isMoving || isTooSlow) {
+				this.limit = isMoving ? URGENT_WORKERS : NORMAL_WORKERS;
+			}
+		}
+		addLast(List.of());
+	}
+
 	private void add(Collection<String> keys, Consumer<String> queue) {
 		int started;
 		synchronized (this) {
 			keys.forEach(queue);
-			started = Math.min(keys.size(), MAX_PARALLEL_SAVES - this.workers);
+			started = Math.clamp(this.limit - (long) this.workers, 0, this.waiting.size());
 			this.workers += started;
 		}
 		for (int i = 0; i < started; i++) {
@@ -57,14 +74,12 @@ final class KeyUnloader {
 
 	private void work() {
 		for (String key = next(); key != null; key = next()) {
-			this.unload.accept(key);
-			// The application's function may have left the thread interrupted
-			Thread.interrupted();
+			this.visit.accept(key);
 		}
 	}
 
 	private synchronized @Nullable String next() {
-		String key = this.waiting.poll();
+		String key = (this.workers <= this.limit) ? this.waiting.poll() : null;
 		this.workers -= (key == null) ? 1 : 0;
 		return key;
 	}

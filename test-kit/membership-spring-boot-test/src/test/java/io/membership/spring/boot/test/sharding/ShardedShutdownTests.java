@@ -1,0 +1,121 @@
+package io.membership.spring.boot.test.sharding;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.membership.MessageFailure;
+import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
+import io.membership.spring.boot.test.sharding.CounterCluster.Instance;
+import io.membership.test.VirtualNetwork;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static io.membership.spring.boot.test.sharding.CounterCluster.KEYS;
+import static io.membership.spring.boot.test.sharding.CounterCluster.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests what a context that stops or pauses does with its calls and its states. */
+@ExtendWith(OutputCaptureExtension.class)
+class ShardedShutdownTests {
+
+	@AutoClose
+	private final CounterCluster cluster = new CounterCluster();
+
+	private final VirtualNetwork network = this.cluster.network;
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void callsThatWereSentBeforeTheShutdownRun(int size) {
+		Instance closing = this.cluster.form(size);
+		String key = this.cluster.instances.getLast().ownKey();
+		List<CompletableFuture<Integer>> replies = Stream.generate(() -> closing.increment(key)).limit(200).toList();
+		closing.context.close();
+		assertThat(replies).allMatch((reply) -> reply.state() == Future.State.SUCCESS);
+	}
+
+	@Test
+	void callsOfADestroyMethodRun() {
+		Instance closing = this.cluster.form(2);
+		String key = this.cluster.instances.getLast().ownKey();
+		List<CompletableFuture<Integer>> replies = new ArrayList<>();
+		closing.context.getDefaultListableBeanFactory()
+			.registerDisposableBean("last",
+					() -> IntStream.range(0, 5).forEach((_) -> replies.add(closing.increment(key))));
+		closing.context.close();
+		assertThat(replies).map(CompletableFuture::resultNow).containsExactly(1, 2, 3, 4, 5);
+	}
+
+	@Test
+	void callsThatNoInstanceCanRunFailAtOnceWithAWarning(CapturedOutput output) {
+		Instance only = this.cluster.form(1, "membership.decline-work=true");
+		CompletableFuture<Integer> waiting = only.increment("key");
+		Duration start = this.network.elapsed();
+		only.context.close();
+		assertThat(this.network.elapsed().minus(start)).isLessThan(Duration.ofSeconds(1));
+		assertThat(failureOf(waiting).reason()).isEqualTo(MessageFailure.NOT_RUNNING);
+		assertThat(failureOf(only.increment("key")).reason()).isEqualTo(MessageFailure.NOT_RUNNING);
+		assertThat(output).contains("stops before its calls of a sharded job have ended");
+	}
+
+	@Test
+	void pauseWaitsForTheSaves() {
+		Instance only = this.cluster.form(1);
+		only.incrementAll();
+		this.cluster.failToSaveFor(Duration.ofSeconds(8));
+		only.context.pause();
+		assertThat(this.cluster.database).hasSameSizeAs(KEYS);
+		only.context.restart();
+		assertThat(only.incrementAll()).containsOnly(2);
+	}
+
+	@Test
+	void noSaveStartsAfterTheWaitHasEnded() {
+		Instance only = this.cluster.form(1);
+		only.incrementAll();
+		this.cluster.failToSaveFor(Duration.ofSeconds(10));
+		// Other beans have used up the shutdown's time, which is real time
+		ReflectionTestUtils.setField(only.context.getBean(ShutdownDeadline.class), "beginNanos",
+				System.nanoTime() - TimeUnit.MINUTES.toNanos(1));
+		((SmartLifecycle) only.shards).stop();
+		this.network.run(Duration.ofSeconds(20));
+		assertThat(this.cluster.database).isEmpty();
+	}
+
+	@Test
+	void stateThatCouldNotBeSavedIsClosedAndCountedAsLost() {
+		Instance only = this.cluster.form(1);
+		only.increment("key").join();
+		this.cluster.failsToSave = (_) -> true;
+		only.context.close();
+		assertThat(this.cluster.closedStates).hasValue(1);
+		assertThat(only.count("states", "lost")).isOne();
+	}
+
+	@Test
+	void callFromAThreadThatHoldsAConnectionIsReportedOnce(CapturedOutput output) {
+		Instance only = this.cluster.form(1);
+		only.increment("key").join();
+		assertThat(output).doesNotContain("is called in a transaction");
+		new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
+			.executeWithoutResult((_) -> only.incrementAll());
+		assertThat(output).containsOnlyOnce("is called in a transaction");
+	}
+
+}
