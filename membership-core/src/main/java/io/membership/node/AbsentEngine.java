@@ -21,6 +21,7 @@ import io.membership.diagnostics.Stranger;
 import io.membership.diagnostics.ViewDifference;
 import io.membership.messaging.LogTopic;
 import io.membership.node.listeners.CoalescingCallbackQueue;
+import io.membership.ownership.KeyTransfer;
 import io.membership.packet.DeploymentId;
 import io.membership.support.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,11 @@ final class AbsentEngine implements NodeEngine {
 	@Override
 	public boolean isClaimOpposed(String name) {
 		return false;
+	}
+
+	@Override
+	public KeyTransfer keyTransfer(String name) {
+		throw new IllegalStateException("A mocked node owns no keys");
 	}
 
 	@Override

@@ -25,6 +25,7 @@ import io.membership.diagnostics.Stranger;
 import io.membership.diagnostics.ViewDifference;
 import io.membership.messaging.LogTopic;
 import io.membership.node.listeners.CoalescingCallbackQueue;
+import io.membership.ownership.KeyTransfer;
 import io.membership.packet.DeploymentId;
 import io.membership.support.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +190,9 @@ public interface NodeEngine {
 	 * whole protocol period.
 	 */
 	boolean isClaimOpposed(String name);
+
+	/** Returns what moves single keys of a job ahead of the others. */
+	KeyTransfer keyTransfer(String name);
 
 	/** Returns the threads that complete requests, whose callbacks may block. */
 	Executor replyExecutor();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the handovers of all jobs to one run of the node. Confined to the protocol
- * thread, except for {@link #onWorkEnded}.
+ * thread, except for {@link #onWorkEnded} and {@link #submit}.
  */
 final class HandoverProtocol {
 
@@ -74,11 +74,15 @@ final class HandoverProtocol {
 
 	/** Reports that a listener has returned or an awaited hold was closed. */
 	void onWorkEnded() {
+		submit(this.responder::replyToReleasedClaims);
+	}
+
+	void submit(Runnable task) {
 		try {
-			this.protocolThread.execute(this.responder::replyToReleasedClaims);
+			this.protocolThread.execute(task);
 		}
 		catch (RejectedExecutionException _) {
-			// The node has stopped, so it answers no claim
+			// The node has stopped, so it has no handover
 		}
 	}
 

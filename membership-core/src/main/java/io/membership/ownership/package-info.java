@@ -69,6 +69,42 @@
  * <p>
  * A partition, a false death and work that exceeds the timeout can give a key two owners.
  * {@code OwnershipQuorumChecker} limits the first of these.
+ *
+ * <h2>Single keys</h2>
+ * <p>
+ * A release waits only for the holds on keys that the claimant can win. While such a hold
+ * delays it, {@code KeyTransfer} moves other keys one by one:
+ * <ul>
+ * <li>The next owner asks each participant that outranks its used weight and has not
+ * confirmed its claim, or that outranks even its wanted weight.</li>
+ * <li>A participant releases the key if it is an owner, lists the same participants,
+ * loses the key with its wanted weight, and has no hold on it. It can regain the key only
+ * by a claim, or by asking in turn.</li>
+ * <li>The asker gives up such keys at each new claim of another member, and when its own
+ * handover or the participants change.</li>
+ * </ul>
+ *
+ * <h2>When a hold is valid</h2>
+ * <p>
+ * A hold is valid until this node has a reason to believe that another member may have
+ * used its key. An invalid hold never becomes valid again. Each of these ends the
+ * validity:
+ * <ul>
+ * <li>The hold is closed, or the node stops ({@code KeyHolds}).</li>
+ * <li>A release that waits for the hold times out ({@code Release}).</li>
+ * <li>The node pauses for the suspect timeout, or for a shorter handover timeout, even
+ * before it notices that ({@code RendezvousOwnership.onPause}). A node that has never
+ * seen another member is exempt, unless it meets one within the suspect timeout
+ * afterwards.</li>
+ * <li>The node lacks a quorum that the others can have, and a quorum's acks are as old as
+ * such a pause ({@code RendezvousOwnership.checkHolds}).</li>
+ * </ul>
+ * A hold stays valid while its key moves, and through a revocation for any other cause.
+ * <p>
+ * A valid hold is therefore not a lock. Without a quorum, it stays valid in a partition.
+ * With one, the minority can need six periods to notice, whereas the majority can take
+ * over after four. A claim can also time out before the release does, if a partition or a
+ * pause has delayed its request by more than a period.
  */
 @NullMarked
 package io.membership.ownership;

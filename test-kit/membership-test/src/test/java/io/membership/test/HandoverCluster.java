@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -33,6 +34,9 @@ final class HandoverCluster implements AutoCloseable {
 
 	final List<String> overlaps = new ArrayList<>();
 
+	/** Those {@link #overlaps} in which the earlier user's hold was still valid. */
+	final List<String> validOverlaps = new ArrayList<>();
+
 	List<String> jobs = List.of("rooms");
 
 	Supplier<Duration> saveTime = () -> Duration.ZERO;
@@ -43,6 +47,9 @@ final class HandoverCluster implements AutoCloseable {
 	boolean hasListeners = true;
 
 	long packets;
+
+	/** How many keys were loaded ahead of their handover. */
+	int receivedKeys;
 
 	private int errors;
 
@@ -112,6 +119,9 @@ final class HandoverCluster implements AutoCloseable {
 		/** How often this instance has begun to save a key. */
 		int saves;
 
+		/** A frozen node still runs the calls of its API, so the instance makes none. */
+		boolean isPaused;
+
 		private final List<Key> saving = new ArrayList<>();
 
 		private Instance(int number, int weight) {
@@ -162,43 +172,81 @@ final class HandoverCluster implements AutoCloseable {
 			return this.node.myself().uri();
 		}
 
+		/** Asks for each key ahead of its handover, by messages that take a while. */
+		void requestKeys(String job, Supplier<Duration> delay) {
+			KEYS.forEach((name) -> engine().keyTransfer(job)
+				.request(name, (member, key, question, onAnswer) -> after(delay.get(), () -> {
+					Consumer<byte[]> reply = (answer) -> after(delay.get(), () -> {
+						onAnswer.accept(answer);
+						after(Duration.ofMillis(1), () -> loadReceived(job, key));
+					});
+					HandoverCluster.this.instances.stream()
+						.filter((other) -> other.uri().equals(member))
+						.findFirst()
+						.ifPresentOrElse(
+								(other) -> other.after(Duration.ZERO,
+										() -> other.engine().keyTransfer(job).answer(uri(), key, question, reply)),
+								() -> reply.accept(new byte[0]));
+				})));
+		}
+
+		private void loadReceived(String job, String key) {
+			if (HandoverCluster.this.instances.contains(this) && !this.loaded.containsKey(new Key(job, key))) {
+				load(new Key(job, key), this.node.ownership(job));
+				HandoverCluster.this.receivedKeys += this.loaded.containsKey(new Key(job, key)) ? 1 : 0;
+			}
+		}
+
+		private void after(Duration delay, Runnable action) {
+			VirtualNetwork time = HandoverCluster.this.network;
+			time.locked(() -> {
+				time.after(delay.toNanos(), () -> {
+					if (this.isPaused) {
+						after(Duration.ofMillis(100), action);
+					}
+					else {
+						action.run();
+					}
+				});
+				return true;
+			});
+		}
+
 		private void update(String job) {
 			Ownership ownership = this.node.ownership(job);
-			List<Key> lost = new ArrayList<>();
 			for (String name : KEYS) {
 				Key key = new Key(job, name);
 				if (!this.loaded.containsKey(key)) {
 					load(key, ownership);
 				}
-				else if (!ownership.isMine(name) && !this.saving.contains(key)) {
-					lost.add(key);
+				else if ((!ownership.isMine(name) || !this.loaded.get(key).isValid()) && !this.saving.contains(key)) {
+					save(key);
 				}
-			}
-			if (!lost.isEmpty()) {
-				save(job, lost);
 			}
 		}
 
 		private void load(Key key, Ownership ownership) {
 			Ownership.Hold hold = ownership.tryHold(key.name());
 			if (hold != null) {
-				users(key).forEach((other) -> HandoverCluster.this.overlaps.add("%s takes %s from %s at %s"
-					.formatted(this, key, other, HandoverCluster.this.network.elapsed())));
+				for (Instance other : users(key)) {
+					String overlap = "%s takes %s from %s at %s".formatted(this, key, other,
+							HandoverCluster.this.network.elapsed());
+					HandoverCluster.this.overlaps.add(overlap);
+					if (other.loaded.get(key).isValid()) {
+						HandoverCluster.this.validOverlaps.add(overlap);
+					}
+				}
 				this.loaded.put(key, hold);
 			}
 		}
 
-		private void save(String job, List<Key> keys) {
-			this.saves += keys.size();
-			this.saving.addAll(keys);
-			VirtualNetwork time = HandoverCluster.this.network;
-			time.locked(() -> {
-				time.after(this.ownSaveTime.get().toNanos(), () -> {
-					this.saving.removeAll(keys);
-					keys.stream().map(this.loaded::remove).forEach(Ownership.Hold::close);
-					update(job);
-				});
-				return true;
+		private void save(Key key) {
+			this.saves++;
+			this.saving.add(key);
+			after(this.ownSaveTime.get(), () -> {
+				this.saving.remove(key);
+				this.loaded.remove(key).close();
+				update(key.job());
 			});
 		}
 
@@ -206,6 +254,16 @@ final class HandoverCluster implements AutoCloseable {
 		void close() {
 			this.node.close();
 			HandoverCluster.this.instances.remove(this);
+		}
+
+		void setPaused(boolean paused) {
+			this.isPaused = paused;
+			if (paused) {
+				this.host.freeze();
+			}
+			else {
+				this.host.thaw();
+			}
 		}
 
 		void crash() {

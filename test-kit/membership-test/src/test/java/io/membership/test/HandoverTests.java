@@ -153,6 +153,31 @@ class HandoverTests {
 		assertThat(this.log.warnings()).singleElement().asString().contains("name=rooms", "has not ended", "10000 ms");
 	}
 
+	/** A leave is omitted, because it blocks until its handover has ended. */
+	static Stream<Named<Consumer<HandoverCluster>>> keysThatAreAskedForMoveAheadOfOneThatHangs() {
+		return changes().filter((change) -> !change.getName().equals("leave"));
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void keysThatAreAskedForMoveAheadOfOneThatHangs(Consumer<HandoverCluster> change) {
+		List<Instance> before = List.copyOf(this.cluster.form(3).instances);
+		before.forEach((instance) -> instance.ownSaveTime = () -> (instance.saves == 1) ? FOREVER : Duration.ZERO);
+		before.forEach((instance) -> instance.saves = 0);
+		change.accept(this.cluster);
+		for (int attempt = 0; attempt < 3; attempt++) {
+			this.network.run(SHORT_GAP);
+			this.cluster.instances.forEach((instance) -> instance.requestKeys("rooms", () -> Duration.ZERO));
+		}
+		this.network.run(SHORT_GAP);
+		long hanging = before.stream().filter((instance) -> instance.saves > 0).count();
+		assertThat(KEYS)
+			.filteredOn((key) -> this.cluster.instances.stream().noneMatch((instance) -> instance.job().isMine(key)))
+			.hasSize((int) hanging);
+		assertThat(this.cluster.receivedKeys).isPositive();
+		assertThat(this.cluster.overlaps).isEmpty();
+	}
+
 	@Test
 	void holdThatHasTimedOutDelaysNoLaterHandover() {
 		Instance hanging = this.cluster.form(2).instances.getLast();

@@ -41,6 +41,17 @@ class HoldValidityTests {
 	}
 
 	@Test
+	void holdEndsBeforeAClaimTimesOutAlthoughTheClaimantChangesItsPayload() {
+		this.cluster.form(2).saveTime = () -> Duration.ofHours(1);
+		Instance claimant = this.cluster.start();
+		this.network.run(Duration.ofSeconds(5));
+		claimant.node.setPayload("changed", true);
+		this.network.run(Duration.ofSeconds(10));
+		assertThat(this.cluster.overlaps).isNotEmpty();
+		assertThat(this.cluster.validOverlaps).isEmpty();
+	}
+
+	@Test
 	void shortPauseLeavesAHoldValid() {
 		Instance owner = this.cluster.form(3).instances.getLast();
 		Ownership.Hold hold = holdOn(owner);

@@ -2,12 +2,15 @@ package io.membership.test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.membership.EncryptionKey;
+import io.membership.Ownership;
 import io.membership.test.HandoverCluster.Instance;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Makes random changes to a cluster, many of them within milliseconds, and checks that no
- * key ever has two users. The seed decides about loss and encryption.
+ * key ever has two users. Under pauses and partitions, it checks the holds instead. The
+ * seed decides about loss and encryption.
  */
 @Tag(TestSeeds.SWEEP)
 class RandomHandoverTests {
@@ -55,6 +59,7 @@ class RandomHandoverTests {
 			for (int step = 0; step < STEPS; step++) {
 				change(cluster, random);
 				run(cluster, randomTime(random, 0, 3, 100, 2000));
+				requestKeys(cluster, random);
 			}
 			Instance first = cluster.instances.getFirst();
 			first.engine().setDeclineWork(false);
@@ -63,6 +68,88 @@ class RandomHandoverTests {
 			assertThat(cluster.overlaps).as("seed %d", seed).isEmpty();
 			assertThat(cluster.isStable()).as("each key has its owner with the seed %d", seed).isTrue();
 		}
+	}
+
+	/**
+	 * The seed selects saves that outlast the timeout, pauses, or both with partitions. A
+	 * hold notices a partition only with a delay, so only the first two kinds exclude an
+	 * overlap with a valid hold.
+	 */
+	@ParameterizedTest(name = "seed {0}")
+	@MethodSource("seeds")
+	void holdIsInvalidOnceAnotherInstanceMayHaveUsedItsKey(long seed) {
+		SplittableRandom random = new SplittableRandom(seed);
+		Faults faults = Faults.values()[Math.floorMod(seed, Faults.values().length)];
+		try (HandoverCluster cluster = new HandoverCluster(seed)) {
+			cluster.saveTime = () -> randomTime(random, 0, 5, 100, 2500, (faults == Faults.PAUSES) ? 0 : 15_000);
+			cluster.form(5).instances.forEach((instance) -> instance.job().setMinimumMembers(3));
+			Set<Ownership.Hold> invalid = new HashSet<>();
+			for (int step = 0; step < STEPS; step++) {
+				disturb(cluster, random, faults);
+				for (int check = 0; check < 4; check++) {
+					run(cluster, randomTime(random, 3, 100, 2000));
+					requestKeys(cluster, random);
+					cluster.instances.forEach((instance) -> instance.loaded.values()
+						.stream()
+						.filter((hold) -> !hold.isValid())
+						.forEach(invalid::add));
+					assertThat(invalid).as("invalid holds with the seed %d", seed).noneMatch(Ownership.Hold::isValid);
+				}
+			}
+			cluster.network.heal();
+			cluster.instances.forEach((instance) -> instance.setPaused(false));
+			cluster.instances.forEach((instance) -> instance.job().takePart());
+			run(cluster, RECOVERY.multipliedBy(4));
+			assertThat(cluster.isStable()).as("each key has its owner with the seed %d", seed).isTrue();
+			if (faults == Faults.PARTITIONS) {
+				assertThat(holdsAfterALastingPartition(cluster, random)).as("seed %d", seed)
+					.noneMatch(Ownership.Hold::isValid);
+			}
+			else {
+				assertThat(cluster.validOverlaps).as("seed %d", seed).isEmpty();
+			}
+		}
+	}
+
+	private static void disturb(HandoverCluster cluster, SplittableRandom random, Faults faults) {
+		Instance one = cluster.instances.get(random.nextInt(cluster.instances.size()));
+		if (one.isPaused) {
+			one.setPaused(false);
+			return;
+		}
+		switch (random.nextInt(faults.kinds)) {
+			case 0 -> one.job().withdraw();
+			case 1, 2 -> one.job().takePart(1 + random.nextInt(4));
+			case 3 -> one.setPaused(true);
+			case 4 -> isolateMinority(cluster, random);
+			default -> cluster.network.heal();
+		}
+	}
+
+	private static List<Instance> isolateMinority(HandoverCluster cluster, SplittableRandom random) {
+		List<Instance> minority = random.ints(2, 0, cluster.instances.size())
+			.distinct()
+			.mapToObj(cluster.instances::get)
+			.toList();
+		cluster.network.heal();
+		cluster.network.isolate(minority.stream().map((instance) -> instance.host).toList());
+		return minority;
+	}
+
+	private List<Ownership.Hold> holdsAfterALastingPartition(HandoverCluster cluster, SplittableRandom random) {
+		cluster.saveTime = () -> Duration.ofHours(1);
+		List<Ownership.Hold> holds = isolateMinority(cluster, random).stream()
+			.flatMap((instance) -> instance.loaded.values().stream())
+			.toList();
+		run(cluster, Duration.ofSeconds(8));
+		return holds;
+	}
+
+	private static void requestKeys(HandoverCluster cluster, SplittableRandom random) {
+		cluster.instances.stream()
+			.filter((instance) -> !instance.isPaused)
+			.forEach((instance) -> cluster.jobs
+				.forEach((job) -> instance.requestKeys(job, () -> randomTime(random, 0, 3, 100))));
 	}
 
 	private void change(HandoverCluster cluster, SplittableRandom random) {
@@ -117,6 +204,19 @@ class RandomHandoverTests {
 
 	private static Duration randomTime(SplittableRandom random, int... limitsInMillis) {
 		return Duration.ofMillis(random.nextInt(1 + limitsInMillis[random.nextInt(limitsInMillis.length)]));
+	}
+
+	private enum Faults {
+
+		SLOW_SAVES(3), PAUSES(4), PARTITIONS(7);
+
+		/** How many of the kinds of disturbance can occur. */
+		private final int kinds;
+
+		Faults(int kinds) {
+			this.kinds = kinds;
+		}
+
 	}
 
 }

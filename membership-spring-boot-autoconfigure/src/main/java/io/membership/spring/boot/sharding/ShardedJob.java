@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A job with a state for each key. Loading, saving and the handlers of one key never
- * overlap, whereas different keys run in parallel, on virtual threads. Thread-safe.
+ * overlap, whereas different keys run in parallel. Thread-safe.
  *
  * @param <S> the type of a key's state
  * @see ClusterShards

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.sharding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ final class KeyBatch<S> {
 
 	private final String key;
 
+	private final int depth;
+
 	private final ShardContext job;
 
 	private final LoadedKeys<S> keys;
@@ -43,8 +46,10 @@ final class KeyBatch<S> {
 	/** All calls use one state, so that a reload cannot lose the earlier changes. */
 	private @Nullable LoadedKey<S> loaded;
 
-	KeyBatch(String key, ShardContext job, LoadedKeys<S> keys, Map<String, OperationHandler<S, ?, ?>> handlers) {
-		this.key = key;
+	KeyBatch(KeyTurns.Turn turn, ShardContext job, LoadedKeys<S> keys,
+			Map<String, OperationHandler<S, ?, ?>> handlers) {
+		this.key = turn.key();
+		this.depth = turn.depth();
 		this.job = job;
 		this.keys = keys;
 		this.handlers = handlers;
@@ -85,7 +90,9 @@ final class KeyBatch<S> {
 		if (handler.writes() && !this.keys.mayChange(this.key)) {
 			return SAVES_LAG;
 		}
-		KeyReply reply = handler.run(request, calls.caller(), this::state, maxReplyBytes);
+		KeyReply reply = CallChain.of(request.envelope())
+			.runHandler(this.job.name(), this.key, this.depth,
+					() -> handler.run(request, calls.caller(), this::state, maxReplyBytes));
 		// The handler may have left the thread interrupted
 		Thread.interrupted();
 		boolean hasRun = reply.status() == KeyReply.Status.OK || reply.status() == KeyReply.Status.HANDLER_FAILED;
@@ -114,7 +121,11 @@ final class KeyBatch<S> {
 			if (this.loaded.isDiscardedByCurrentThread()) {
 				this.unsaved.removeLast();
 			}
-			Throwable failure = this.keys.saveOrDrop(this.key, this.loaded);
+			LoadedKey<S> changed = this.loaded;
+			Throwable failure = CallChain.NONE
+				.runHandler(this.job.name(), this.key, this.depth,
+						() -> Optional.ofNullable(this.keys.saveOrDrop(this.key, changed)))
+				.orElse(null);
 			if (failure != null) {
 				KeyReply reply = KeyReply.of(KeyReply.Status.HANDLER_FAILED, failure);
 				this.unsaved.forEach((position) -> position.calls().replies().set(position.index(), reply));

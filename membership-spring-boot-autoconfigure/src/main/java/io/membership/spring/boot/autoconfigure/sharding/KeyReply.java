@@ -24,6 +24,15 @@ record KeyReply(Status status, byte[] content) {
 
 	private static final int MAX_MESSAGE_LENGTH = 500;
 
+	static final KeyReply MOVING = of(Status.TRY_AGAIN, "Its key is moving to another instance");
+
+	/** The tab tells the caller to try the next instance in the key's order. */
+	static final KeyReply LEAVING = of(Status.TRY_AGAIN, "\tIts key's owner is giving it up");
+
+	boolean isLeaving() {
+		return this.status == Status.TRY_AGAIN && this.content.length > 0 && this.content[0] == '\t';
+	}
+
 	static KeyReply of(Status status, String text) {
 		return new KeyReply(status, text.getBytes(StandardCharsets.UTF_8));
 	}

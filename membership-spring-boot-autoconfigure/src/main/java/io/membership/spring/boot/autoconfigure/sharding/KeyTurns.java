@@ -1,16 +1,27 @@
 package io.membership.spring.boot.autoconfigure.sharding;
 
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedCollection;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of one job that wait on their owner. A key's <em>turn</em> is the exclusive
- * right to load, use, save or drop its state. Thread-safe.
+ * right to load, use, save or drop its state.
+ * <p>
+ * Only a limited number of turns run calls. Each further {@linkplain CallChain#depth()
+ * depth} adds that limit again, so a call never waits for the handlers that wait for it,
+ * and a handler that sends many calls still starts a bounded number. Thread-safe.
  */
 final class KeyTurns {
 
@@ -18,28 +29,78 @@ final class KeyTurns {
 
 	private final Map<String, Turn> turns = new HashMap<>();
 
-	private final Consumer<String> starter;
+	/** For each depth, the keys that wait for a turn. An entry may be outdated. */
+	private final List<SequencedSet<String>> ready = Stream.<SequencedSet<String>>generate(LinkedHashSet::new)
+		.limit(CallChain.MAX_DEPTH + 1)
+		.toList();
+
+	private final int limit;
+
+	private final LongSupplier nanoTime;
+
+	private final Consumer<Turn> starter;
+
+	private int running;
 
 	/**
 	 * @param starter gets the turn of a key whose calls wait, and must not block
 	 */
-	KeyTurns(Consumer<String> starter) {
+	KeyTurns(int limit, LongSupplier nanoTime, Consumer<Turn> starter) {
+		this.limit = limit;
+		this.nanoTime = nanoTime;
 		this.starter = starter;
 	}
 
 	/** Returns {@code false} if the calls do not fit. */
 	boolean add(ReceivedCalls calls) {
-		boolean hasTurn;
 		synchronized (this) {
 			if (!this.queues.add(calls)) {
 				return false;
 			}
-			hasTurn = this.turns.putIfAbsent(calls.key(), new Turn()) == null;
+			markReady(calls.key());
 		}
-		if (hasTurn) {
-			this.starter.accept(calls.key());
-		}
+		startReady();
 		return true;
+	}
+
+	/** Raises the depth of a key's waiting calls, because a deeper call follows them. */
+	void promote(String key, int depth) {
+		synchronized (this) {
+			this.queues.of(key).forEach((calls) -> calls.raiseDepth(depth));
+			markReady(key);
+		}
+		startReady();
+	}
+
+	private void markReady(String key) {
+		if (!this.turns.containsKey(key)) {
+			this.queues.of(key).forEach((calls) -> this.ready.get(calls.depth()).add(key));
+		}
+	}
+
+	private void startReady() {
+		for (Turn turn = takeReady(); turn != null; turn = takeReady()) {
+			this.starter.accept(turn);
+		}
+	}
+
+	private synchronized @Nullable Turn takeReady() {
+		for (int depth = CallChain.MAX_DEPTH; depth >= this.running / this.limit; depth--) {
+			while (!this.ready.get(depth).isEmpty()) {
+				String key = this.ready.get(depth).removeFirst();
+				if (!this.turns.containsKey(key) && !this.queues.of(key).isEmpty()) {
+					this.running++;
+					return begin(key, depth);
+				}
+			}
+		}
+		return null;
+	}
+
+	private Turn begin(String key, int depth) {
+		Turn turn = new Turn(key, depth, this.nanoTime.getAsLong());
+		this.turns.put(key, turn);
+		return turn;
 	}
 
 	/** Removes the next calls of a key whose turn the caller has. */
@@ -53,35 +114,89 @@ final class KeyTurns {
 		return first;
 	}
 
+	/** Removes and returns the waiting calls of some keys. */
+	synchronized List<ReceivedCalls> removeIf(Predicate<String> keys) {
+		List<ReceivedCalls> removed = this.queues.entries().stream().filter((calls) -> keys.test(calls.key())).toList();
+		removed.forEach(this.queues::remove);
+		return removed;
+	}
+
 	/** Takes a key's turn for a save, or else leaves the save to the turn's holder. */
-	synchronized boolean takeOrDelegate(String key) {
-		Turn current = this.turns.putIfAbsent(key, new Turn());
+	synchronized @Nullable Turn takeOrDelegate(String key) {
+		Turn current = this.turns.get(key);
 		if (current != null) {
 			current.owesSave = true;
+			return null;
 		}
-		return current == null;
+		return begin(key, Turn.ONLY_SAVES);
 	}
 
 	/** Ends a turn, or returns {@code false} if its holder must first do a save. */
-	boolean tryEnd(String key) {
+	boolean tryEnd(Turn turn) {
 		synchronized (this) {
-			Turn turn = Objects.requireNonNull(this.turns.get(key));
 			if (turn.owesSave) {
 				turn.owesSave = false;
 				return false;
 			}
-			if (this.queues.of(key).isEmpty()) {
-				this.turns.remove(key);
-				return true;
-			}
+			this.turns.remove(turn.key);
+			this.running -= (turn.depth != Turn.ONLY_SAVES) ? 1 : 0;
+			markReady(turn.key);
 		}
-		this.starter.accept(key);
+		startReady();
 		return true;
 	}
 
-	private static final class Turn {
+	/** Returns a turn that has lasted this long, and has not been returned before. */
+	synchronized @Nullable Turn findSlow(Duration threshold) {
+		long startedBefore = this.nanoTime.getAsLong() - threshold.toNanos();
+		for (Turn turn : this.turns.values()) {
+			if (!turn.isReported && turn.thread != null && startedBefore - turn.startNanos >= 0) {
+				turn.isReported = true;
+				return turn;
+			}
+		}
+		return null;
+	}
+
+	static final class Turn {
+
+		private static final int ONLY_SAVES = -1;
+
+		private final String key;
+
+		private final int depth;
+
+		private final long startNanos;
+
+		private volatile @Nullable Thread thread;
 
 		private boolean owesSave;
+
+		private boolean isReported;
+
+		private Turn(String key, int depth, long startNanos) {
+			this.key = key;
+			this.depth = depth;
+			this.startNanos = startNanos;
+		}
+
+		String key() {
+			return this.key;
+		}
+
+		int depth() {
+			return this.depth;
+		}
+
+		void markRunning() {
+			this.thread = Thread.currentThread();
+		}
+
+		Throwable stackTrace() {
+			Throwable trace = new Throwable("Stack trace of the key's thread");
+			trace.setStackTrace(Objects.requireNonNull(this.thread).getStackTrace());
+			return trace;
+		}
 
 	}
 

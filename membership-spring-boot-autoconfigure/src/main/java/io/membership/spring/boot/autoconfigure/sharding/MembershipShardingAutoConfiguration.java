@@ -47,9 +47,13 @@ public final class MembershipShardingAutoConfiguration {
 		int maxKeys = InvalidMembershipPropertyException.requireInRange(
 				MembershipShardingProperties.PREFIX + ".max-keys", sharding.getMaxKeys(), Integer.MAX_VALUE,
 				"Use the number of states that fit into the heap.");
+		int maxHandlers = InvalidMembershipPropertyException.requireInRange(
+				MembershipShardingProperties.PREFIX + ".max-running-handlers", sharding.getMaxRunningHandlers(),
+				Integer.MAX_VALUE, "Use a number such as 200.");
 		ShardSettings settings = new ShardSettings(ownership.getWeight(), ownership.getMinimumMembers(),
 				deadline.remaining(), requirePositive("idle-timeout", sharding.getIdleTimeout(), "2m"), maxKeys,
-				requirePositive("write-behind-delay", sharding.getWriteBehindDelay(), "5s"));
+				requirePositive("write-behind-delay", sharding.getWriteBehindDelay(), "5s"), maxHandlers,
+				context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false));
 		DefaultClusterShards shards = new DefaultClusterShards(context, membership,
 				platform.getIfAvailable(() -> Platform.REAL), settings, new MessageTracing(tracing.getIfUnique()),
 				deadline);

@@ -26,6 +26,12 @@ public class MembershipShardingProperties {
 	private int maxKeys = 100_000;
 
 	/**
+	 * Number of handlers that each sharded job runs at a time on this instance. The calls
+	 * that those handlers send are admitted beyond it.
+	 */
+	private int maxRunningHandlers = 200;
+
+	/**
 	 * Time within which a write-behind job saves a changed key. If a duration suffix is
 	 * not specified, seconds are used.
 	 */
@@ -46,6 +52,14 @@ public class MembershipShardingProperties {
 
 	public void setMaxKeys(int maxKeys) {
 		this.maxKeys = maxKeys;
+	}
+
+	public int getMaxRunningHandlers() {
+		return this.maxRunningHandlers;
+	}
+
+	public void setMaxRunningHandlers(int maxRunningHandlers) {
+		this.maxRunningHandlers = maxRunningHandlers;
 	}
 
 	public Duration getWriteBehindDelay() {

@@ -80,7 +80,7 @@ final class OperationHandler<S, Q, R> {
 			Q value = (Q) this.codec.read(request.envelope(), this.requestType);
 			S state = states.get();
 			if (state == null) {
-				return KeyHost.MOVING;
+				return KeyReply.MOVING;
 			}
 			statusOfFailure = KeyReply.Status.HANDLER_FAILED;
 			byte[] reply = Envelope.wrap("", this.codec.write(this.handler.apply(state, value), this.replyType));

@@ -1,11 +1,13 @@
 package io.membership.spring.boot.autoconfigure.sharding;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedCollection;
 
+import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +23,18 @@ final class OutgoingCalls {
 
 	private final int maxGroupSize;
 
+	/** The number of calls that handlers have sent. */
+	private int nestedCalls;
+
 	OutgoingCalls(int maxGroupSize) {
 		this.maxGroupSize = maxGroupSize;
 	}
 
 	/** Returns {@code false} if the call does not fit. */
 	synchronized boolean add(RoutedCall<?> call) {
-		return this.queues.add(call);
+		boolean fits = this.queues.add(call);
+		this.nestedCalls += fits ? Math.min(1, call.chain().depth()) : 0;
+		return fits;
 	}
 
 	/** Marks a key's first calls as sent, or returns {@code null} if they must wait. */
@@ -59,28 +66,53 @@ final class OutgoingCalls {
 	 * Lets the key's next calls be sent, including those of the transmission that have
 	 * not run. The next group is no larger than what the owner has answered, so that slow
 	 * handlers do not cause their calls to be sent many times.
+	 * @return whether the key has calls that are not postponed
 	 */
-	synchronized void end(Transmission transmission, int answered) {
+	synchronized boolean end(Transmission transmission, int answered) {
 		transmission.calls.forEach(RoutedCall::requeue);
 		SequencedCollection<RoutedCall<?>> queue = this.queues.of(transmission.key);
 		if (this.transmissions.remove(transmission.key, transmission) && !queue.isEmpty()) {
 			queue.getFirst()
 				.setGroupLimit((answered < transmission.calls.size()) ? Math.max(1, answered) : 2 * transmission.limit);
 		}
+		return !queue.isEmpty() && !queue.getFirst().isPostponed();
+	}
+
+	/**
+	 * Returns what to tell a key's owner if a call waits here that is deeper than those
+	 * it has. Without that, the owner's limit could hold back what its handlers wait for.
+	 */
+	synchronized @Nullable Promotion takePromotion(String key) {
+		Transmission current = (this.nestedCalls > 0) ? this.transmissions.get(key) : null;
+		MemberUri receiver = (current != null) ? current.receiver : null;
+		if (current == null || receiver == null || depthOf(this.queues.of(key)) <= current.depth) {
+			return null;
+		}
+		current.depth = depthOf(this.queues.of(key));
+		return new Promotion(receiver, current.depth);
+	}
+
+	private static int depthOf(Collection<RoutedCall<?>> calls) {
+		int depth = 0;
+		for (RoutedCall<?> call : calls) {
+			depth = Math.max(depth, call.chain().depth());
+		}
+		return depth;
 	}
 
 	/** Removes a call that has ended. */
 	synchronized void remove(RoutedCall<?> call) {
 		this.queues.remove(call);
+		this.nestedCalls -= Math.min(1, call.chain().depth());
 	}
 
 	/**
 	 * Forgets a transmission to this instance whose calls have all timed out. Its handler
 	 * may never return, whereas a request to another instance has its own timeout.
 	 */
-	synchronized void abandonIfLocal(String key) {
+	synchronized void abandonIfLocal(String key, MemberUri self) {
 		Transmission current = this.transmissions.get(key);
-		if (current != null && current.isLocal && current.calls.stream().allMatch(RoutedCall::hasEnded)) {
+		if (current != null && self.equals(current.receiver) && current.calls.stream().allMatch(RoutedCall::hasEnded)) {
 			this.transmissions.remove(key);
 		}
 	}
@@ -93,6 +125,10 @@ final class OutgoingCalls {
 		return this.queues.isEmpty();
 	}
 
+	record Promotion(MemberUri owner, int depth) {
+
+	}
+
 	/** Consecutive calls of one key that travel together. */
 	static final class Transmission {
 
@@ -102,12 +138,16 @@ final class OutgoingCalls {
 
 		private final int limit;
 
-		private volatile boolean isLocal;
+		private int depth;
+
+		/** Is set after the calls were passed on, so that a promotion follows them. */
+		private volatile @Nullable MemberUri receiver;
 
 		private Transmission(String key, List<RoutedCall<?>> calls, int limit) {
 			this.key = key;
 			this.calls = calls;
 			this.limit = limit;
+			this.depth = depthOf(calls);
 		}
 
 		String key() {
@@ -118,8 +158,8 @@ final class OutgoingCalls {
 			return this.calls;
 		}
 
-		void markLocal() {
-			this.isLocal = true;
+		void markSentTo(MemberUri member) {
+			this.receiver = member;
 		}
 
 	}

@@ -24,6 +24,9 @@ final class ReceivedCalls implements KeyQueues.Entry {
 
 	private final List<KeyReply> replies = new ArrayList<>(1);
 
+	/** Guarded by the queue. */
+	private int depth;
+
 	/**
 	 * @param startNanos the time from which the timeouts count
 	 * @param receiver gets the replies, and must not block
@@ -33,6 +36,16 @@ final class ReceivedCalls implements KeyQueues.Entry {
 		this.caller = caller;
 		this.startNanos = startNanos;
 		this.receiver = receiver;
+		requests.forEach((request) -> raiseDepth(CallChain.of(request.envelope()).depth()));
+	}
+
+	/** Returns the greatest depth of these calls, and of those that wait for them. */
+	int depth() {
+		return this.depth;
+	}
+
+	void raiseDepth(int minimum) {
+		this.depth = Math.clamp(minimum, this.depth, CallChain.MAX_DEPTH);
 	}
 
 	@Override

@@ -2,6 +2,8 @@ package io.membership.spring.boot.autoconfigure.sharding;
 
 import io.membership.Membership;
 import io.membership.Ownership;
+import io.membership.node.NodeEngine;
+import io.membership.ownership.KeyTransfer;
 
 /**
  * What the parts of one sharded job have in common.
@@ -10,4 +12,9 @@ import io.membership.Ownership;
  */
 record ShardContext(String name, String topic, Membership node, Ownership ownership, int minimumMembers,
 		ShardScheduler scheduler, JobCounters counters) {
+
+	KeyTransfer transfer() {
+		return NodeEngine.of(this.node).keyTransfer(this.name);
+	}
+
 }

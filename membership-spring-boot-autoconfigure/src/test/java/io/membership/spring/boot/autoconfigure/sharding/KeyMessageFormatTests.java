@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.sharding;
 import java.util.HexFormat;
 import java.util.List;
 
+import io.membership.spring.boot.autoconfigure.internal.json.Envelope;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,15 @@ class KeyMessageFormatTests {
 	void malformedGroupIsRejected(String hex) {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> CallGroups.split(new KeyRequest("k", "\tgroup/1", 1, HEX.parseHex(hex))));
+	}
+
+	@Test
+	void chainFollowsTheTraceHeaders() {
+		CallChain chain = new CallChain(3, List.of(-1, 20));
+		assertThat(chain.appendTo("b3=1")).isEqualTo("b3=1&chain/1=3,-1,20");
+		assertThat(CallChain.of(Envelope.wrap("b3=1&chain/1=3,-1,20", new byte[0]))).isEqualTo(chain);
+		assertThat(CallChain.of(Envelope.wrap("&chain/1=99,x", new byte[0]))).isEqualTo(CallChain.NONE);
+		assertThat(CallChain.NONE.appendTo("")).isEmpty();
 	}
 
 	@Test

@@ -17,9 +17,8 @@ class SaveBacklogTests {
 
 	private final AtomicLong now = new AtomicLong();
 
-	private final SaveBacklog backlog = new SaveBacklog(
-			new ShardSettings(1, 1, Duration.ofSeconds(30), Duration.ofMinutes(2), 100_000, Duration.ofSeconds(5)),
-			this.now::get);
+	private final SaveBacklog backlog = new SaveBacklog(new ShardSettings(1, 1, Duration.ofSeconds(30),
+			Duration.ofMinutes(2), 100_000, Duration.ofSeconds(5), 200, false), this.now::get);
 
 	@Test
 	void backlogIsFullWhenItsSavesWouldTakeHalfOfTheHandoverTimeout() {

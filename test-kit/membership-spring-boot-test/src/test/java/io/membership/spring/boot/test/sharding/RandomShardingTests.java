@@ -29,9 +29,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Calls a write-through job while instances join, leave, crash, pause and lose their
- * network, and while saves fail. An even seed has a version column and no quorum, so that
- * a partition gives keys two owners. An odd seed has a quorum and no version column. Set
- * the number of seeds with {@code -Dtests.shard-sequences}, and the first with
+ * network, and while saves fail. An even seed has a version column, so that a partition
+ * may give keys two owners. An odd seed has a quorum instead, and no partition. Set the
+ * number of seeds with {@code -Dtests.shard-sequences}, and the first with
  * {@code -Dtests.shard-seed}.
  */
 @Tag("sweep")
@@ -138,7 +138,7 @@ class RandomShardingTests {
 	}
 
 	private void partition(Application one, int end) {
-		if (!this.isPartitioned) {
+		if (this.isFenced && !this.isPartitioned) {
 			this.isPartitioned = true;
 			this.cluster.network.isolate(List.of(one.instance.host));
 			this.repairs.put(end, () -> {

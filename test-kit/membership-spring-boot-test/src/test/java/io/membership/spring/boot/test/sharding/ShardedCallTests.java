@@ -217,7 +217,7 @@ class ShardedCallTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "membership.sharding.max-keys", "membership.sharding.idle-timeout",
-			"membership.sharding.write-behind-delay" })
+			"membership.sharding.write-behind-delay", "membership.sharding.max-running-handlers" })
 	void invalidPropertyFailsTheStartup(String property) {
 		assertThatException().isThrownBy(() -> this.cluster.start(property + "=0"))
 			.havingRootCause()

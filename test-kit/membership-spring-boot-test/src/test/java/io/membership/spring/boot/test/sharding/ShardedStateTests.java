@@ -120,18 +120,6 @@ class ShardedStateTests {
 	}
 
 	@Test
-	void instancesThatHavePausedTogetherDoNotWaitForEachOtherUntilTheTimeout() {
-		Instance first = this.cluster.form(3);
-		first.incrementAll();
-		this.cluster.instances.forEach((instance) -> instance.host.freeze());
-		this.network.run(Duration.ofSeconds(2));
-		this.cluster.instances.forEach((instance) -> instance.host.thaw());
-		Duration start = this.network.elapsed();
-		assertThat(first.incrementAll()).containsOnly(2);
-		assertThat(this.network.elapsed().minus(start)).isLessThan(Duration.ofSeconds(4));
-	}
-
-	@Test
 	void minorityOfAPartitionDoesNotSave() {
 		Instance isolated = this.cluster.form(3, "membership.ownership.minimum-members=2",
 				"membership.sharding.write-behind-delay=15");

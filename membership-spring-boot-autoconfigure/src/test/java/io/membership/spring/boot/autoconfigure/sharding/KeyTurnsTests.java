@@ -1,0 +1,48 @@
+package io.membership.spring.boot.autoconfigure.sharding;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.membership.MemberUri;
+import io.membership.spring.boot.autoconfigure.internal.json.Envelope;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the limit on the handlers that run at a time. */
+class KeyTurnsTests {
+
+	private final List<KeyTurns.Turn> started = new ArrayList<>();
+
+	private final KeyTurns turns = new KeyTurns(2, () -> 0, this.started::add);
+
+	@Test
+	void keysStartInTheirOrderAsOthersEnd() {
+		List.of("a", "b", "c", "d").forEach((key) -> add(key, CallChain.NONE));
+		assertThat(this.started).map(KeyTurns.Turn::key).containsExactly("a", "b");
+		this.turns.poll("a");
+		this.turns.tryEnd(this.started.getFirst());
+		assertThat(this.started).map(KeyTurns.Turn::key).containsExactly("a", "b", "c");
+	}
+
+	@Test
+	void handlerThatSendsManyCallsStartsOnlyTheLimitAgain() {
+		List.of("a", "b").forEach((key) -> add(key, CallChain.NONE));
+		IntStream.range(0, 100).forEach((key) -> add("inner" + key, new CallChain(1, List.of(7))));
+		assertThat(this.started).hasSize(4);
+	}
+
+	@Test
+	void keyThatWaitsForTheLimitCanBeSaved() {
+		List.of("a", "b", "c").forEach((key) -> add(key, CallChain.NONE));
+		assertThat(this.turns.takeOrDelegate("c")).isNotNull();
+	}
+
+	private void add(String key, CallChain chain) {
+		KeyRequest request = new KeyRequest(key, "op", 1000, Envelope.wrap(chain.appendTo(""), new byte[0]));
+		this.turns.add(new ReceivedCalls(List.of(request), MemberUri.of("a", 1), 0, (_) -> {
+		}));
+	}
+
+}
