@@ -94,13 +94,14 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <h2>Futures</h2>
  * <p>
- * If the method returns an incomplete {@link java.util.concurrent.Future}, the call
- * returns at once, but the run lasts until that future has completed, and fails if it
- * does. The caller gets a future that completes after the run's end, unless the return
- * type is a more special class than {@code CompletableFuture}. Canceling that future
- * cancels the method's and ends the run, even if the work ignores the cancellation. The
- * {@linkplain #timeLimit() time limit} cancels it too. Transactions on other threads are
- * not fenced, and exclusive calls on them are not nested.
+ * If the method returns an incomplete {@link java.util.concurrent.Future} or
+ * {@link java.util.concurrent.CompletionStage}, the call returns at once, but the run
+ * lasts until that future has completed, and fails if it does. The caller gets a future
+ * that completes after the run's end, unless the return type is a more special class than
+ * {@code CompletableFuture}. Canceling that future cancels the method's and ends the run,
+ * even if the work ignores the cancellation. The {@linkplain #timeLimit() time limit}
+ * cancels it too. Transactions on other threads are not fenced, and exclusive calls on
+ * them are not nested.
  *
  * <h2>Nested jobs</h2>
  * <p>

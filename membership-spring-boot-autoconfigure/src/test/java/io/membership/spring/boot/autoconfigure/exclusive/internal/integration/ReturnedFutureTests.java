@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.exclusive.internal.integration;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -95,6 +96,15 @@ class ReturnedFutureTests extends AbstractJobInstanceTests {
 	}
 
 	@Test
+	void completionStageKeepsTheLock() {
+		CompletionStage<Boolean> result = this.payouts.payInStages(this.release.minimalCompletionStage());
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isNull();
+		this.release.complete(true);
+		assertThat(result.toCompletableFuture().join()).isTrue();
+		assertThat(this.payouts.pay(ReturnedFutureTests::completed)).isCompleted();
+	}
+
+	@Test
 	void futureOfASpecialClassIsReturnedAsItIs() {
 		FutureTask<String> task = new FutureTask<>(() -> "paid");
 		assertThat(this.payouts.submitTask(task)).isSameAs(task);
@@ -175,6 +185,11 @@ class ReturnedFutureTests extends AbstractJobInstanceTests {
 
 		@Exclusive(value = LOCK, keepLock = false)
 		FutureTask<String> submitTask(FutureTask<String> work) {
+			return work;
+		}
+
+		@Exclusive(value = LOCK, keepLock = false)
+		CompletionStage<Boolean> payInStages(CompletionStage<Boolean> work) {
 			return work;
 		}
 
