@@ -13,6 +13,9 @@ import io.membership.spring.boot.autoconfigure.internal.ContextHierarchyTracker;
 import io.membership.spring.boot.autoconfigure.internal.NodeState;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownDeadline;
 import io.membership.spring.boot.autoconfigure.internal.ShutdownOrder;
+import io.membership.support.manual.Manual;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.context.support.AbstractApplicationContext;
 
@@ -21,6 +24,8 @@ import org.springframework.context.support.AbstractApplicationContext;
  * {@link NodeShutdownConfiguration} calls each step in its lifecycle phase.
  */
 final class NodeShutdown {
+
+	private static final Logger logger = LoggerFactory.getLogger(NodeShutdown.class);
 
 	/**
 	 * The time for a listener that has only just been called when the deadline passes.
@@ -118,8 +123,12 @@ final class NodeShutdown {
 		List<String> inUse = engine.finishHandover(briefWait(), Set.of());
 		Set<String> exempt = inUse.isEmpty() ? Set.of() : this.deadline.exemptJobs();
 		List<String> abandoned = engine.finishHandover(this.deadline.remaining(), exempt);
-		if (!abandoned.isEmpty()
-				|| engine.finishHandover(Duration.ZERO, Set.of()).stream().noneMatch(exempt::contains)) {
+		List<String> cutOff = engine.finishHandover(Duration.ZERO, Set.of()).stream().filter(exempt::contains).toList();
+		if (!cutOff.isEmpty()) {
+			logger.warn("The shutdown does not wait for the running calls of these owner-only jobs, because Spring "
+					+ "does not await them: {}. " + Manual.see("ownership.md#handover"), cutOff);
+		}
+		if (!abandoned.isEmpty() || cutOff.isEmpty()) {
 			this.node.announceLeave();
 		}
 		return abandoned.stream().map((name) -> "the handover of '" + name + "'").toList();

@@ -18,6 +18,7 @@ import io.membership.test.VirtualHost;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -158,8 +161,11 @@ class OwnerOnlyCallTests {
 
 	@ParameterizedTest
 	@CsvSource({ "false, false", "true, false", "false, true" })
-	void shutdownWaitsOnlyBrieflyForARunThatSpringDoesNotAwait(boolean hasThread, boolean awaitsTermination) {
+	@ExtendWith(OutputCaptureExtension.class)
+	void shutdownWaitsOnlyBrieflyForARunThatSpringDoesNotAwait(boolean hasThread, boolean awaitsTermination,
+			CapturedOutput output) {
 		assertThat(shutDownDuringARun(hasThread, awaitsTermination)).isLessThan(PERIOD.multipliedBy(3));
+		assertThat(output).contains("Spring does not await them: [job]");
 	}
 
 	@Test
