@@ -27,6 +27,7 @@ public interface ShardedJob<S> {
 	 * with a {@link HandlerException}, and the state is saved as the handler has left it.
 	 * @return the operation, with which any instance calls the handler
 	 * @throws IllegalStateException if an operation of this name exists
+	 * @throws IllegalArgumentException if a type is generic, and not a map
 	 */
 	<Q, R> ShardedOperation<Q, R> handle(String operation, Class<Q> requestType, Class<R> replyType,
 			BiFunction<? super S, ? super Q, ? extends @Nullable R> handler);
@@ -43,6 +44,7 @@ public interface ShardedJob<S> {
 	 * job saves
 	 * @return the operation, with which any instance calls the handler
 	 * @throws IllegalStateException if an operation of this name exists
+	 * @throws IllegalArgumentException if a type is generic, and not a map
 	 */
 	<Q, R> ShardedOperation<Q, R> handleRead(String operation, Class<Q> requestType, Class<R> replyType,
 			BiFunction<? super S, ? super Q, ? extends @Nullable R> handler);

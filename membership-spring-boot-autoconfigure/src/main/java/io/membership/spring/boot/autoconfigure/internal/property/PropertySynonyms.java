@@ -28,6 +28,9 @@ final class PropertySynonyms {
 			synonyms("advertise.host", "advertiseuri", "advertiseaddr", "advertiseaddress", "advertisedaddress"),
 			synonyms("address", "bindaddress", "bindaddr", "bindhost"), synonyms("port", "bindport"),
 			synonyms("seeds", "seednodes", "seedmembers"), synonyms("lifelines.enabled", "lifelines"),
+			synonyms("sharding.idle-timeout", "shardingidletimeout"), synonyms("sharding.max-keys", "shardingmaxkeys"),
+			synonyms("sharding.max-running-handlers", "shardingmaxrunninghandlers"),
+			synonyms("sharding.write-behind-delay", "shardingwritebehinddelay"),
 			synonyms("messages.allow-unprotected", "allowunprotectedmessages"));
 
 	private PropertySynonyms() {
@@ -42,7 +45,8 @@ final class PropertySynonyms {
 	 * @param letters the full name in lowercase, without separators
 	 */
 	static @Nullable String find(String letters) {
-		String name = DECORATION.matcher(letters).replaceAll("");
+		// The bean is ClusterShards, but its group of properties is "sharding"
+		String name = DECORATION.matcher(letters).replaceAll("").replaceFirst("^shards?(?!ing)", "sharding");
 		return SYNONYMS.entrySet()
 			.stream()
 			.filter((property) -> property.getValue().contains(name) || property.getKey().replace("-", "").equals(name))

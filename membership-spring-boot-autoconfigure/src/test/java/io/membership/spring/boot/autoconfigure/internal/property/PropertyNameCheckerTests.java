@@ -87,6 +87,12 @@ class PropertyNameCheckerTests {
 	}
 
 	@Test
+	void groupThatIsNamedAfterTheBeanCausesAWarning(CapturedOutput output) {
+		check(Map.of("membership.shards.max-keys", "10"), Map.of());
+		assertThat(output).contains("WARN", "Did you mean 'membership.sharding.max-keys'?");
+	}
+
+	@Test
 	void correctConfigurationLogsNothing(CapturedOutput output) {
 		check(Map.of("membership.encryption.key", "${MEMBERSHIP_GOSSIP_TOKEN}", "membership.payload.zone",
 				"${membership.rack:a}", "membership.rack", "b", "membership.dashboard", "", "membership.test.seed", "1",

@@ -1,6 +1,7 @@
 package io.membership.spring.boot.test.sharding;
 
 import java.time.Duration;
+import java.util.List;
 
 import io.membership.net.Platform;
 import io.membership.spring.boot.autoconfigure.MembershipOptionsCustomizer;
@@ -13,16 +14,25 @@ import io.membership.spring.boot.sharding.ShardedJob;
 import io.membership.spring.boot.sharding.ShardedOperation;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.beans.factory.support.BeanDefinitionBuilder;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.SimpleThreadScope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Tests how sharding works with the other beans of an application. */
 class ShardingAutoConfigurationTests {
@@ -57,6 +67,53 @@ class ShardingAutoConfigurationTests {
 				assertThatException().isThrownBy(() -> read.send("tea", null, timeout).get())
 					.withMessageContainingAll("'cents'", "getters");
 			});
+	}
+
+	@Test
+	void rawGenericClassIsRefused() {
+		this.runner.withBean(JsonMapper.class, JsonMapper::new)
+			.withPropertyValues("membership.messages.allow-unprotected=true")
+			.withBean(Prices.class)
+			.run((context) -> assertThatIllegalArgumentException()
+				.isThrownBy(
+						() -> context.getBean(Prices.class).job.handle("page", Void.class, Page.class, (_, _) -> null))
+				.withMessageContaining("Wrap it in a record"));
+	}
+
+	@Test
+	void jobOfARefreshedBeanIsRefused() {
+		this.runner.withBean(JsonMapper.class, JsonMapper::new)
+			.withPropertyValues("membership.messages.allow-unprotected=true")
+			.withInitializer((context) -> context.getBeanFactory().registerScope("refresh", new SimpleThreadScope()))
+			.withInitializer((context) -> ((BeanDefinitionRegistry) context.getBeanFactory()).registerBeanDefinition(
+					"prices",
+					BeanDefinitionBuilder.rootBeanDefinition(Prices.class).setScope("refresh").getBeanDefinition()))
+			.run((context) -> assertThatException().isThrownBy(() -> context.getBean("prices"))
+				.havingRootCause()
+				.withMessageContaining("@RefreshScope"));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void startupWithoutANodeSaysWhatToDo(CapturedOutput output) {
+		assertThatException().isThrownBy(() -> new SpringApplicationBuilder(Prices.class).web(WebApplicationType.NONE)
+			.run("--membership.enabled=false"));
+		assertThat(output).contains("A sharded job needs a membership node", "@AutoConfigureTestMembership");
+	}
+
+	record Page<T>(List<T> items) {
+
+	}
+
+	static class Prices {
+
+		final ShardedJob<String> job;
+
+		Prices(ClusterShards shards) {
+			this.job = shards.writeThrough("prices", (key) -> key, (_, _) -> {
+			});
+		}
+
 	}
 
 	static class Price {
