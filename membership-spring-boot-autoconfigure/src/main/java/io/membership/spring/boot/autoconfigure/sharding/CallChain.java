@@ -57,6 +57,11 @@ record CallChain(int depth, List<Integer> keys) {
 		return ScopedValue.where(CURRENT, new CallChain(next, extended)).call(handler::get);
 	}
 
+	/** Completes a call, so that a call of its callbacks has the same chain. */
+	void runCallbacks(Runnable completion) {
+		ScopedValue.where(CURRENT, this).run(completion);
+	}
+
 	boolean contains(String job, String key) {
 		return this.keys.contains(hashOf(job, key));
 	}

@@ -42,6 +42,11 @@ final class KeyTurns {
 
 	private int running;
 
+	/** How often the limit was added again for nested calls, because no turn ended. */
+	private int growth;
+
+	private boolean hasTurnEnded;
+
 	/**
 	 * @param starter gets the turn of a key whose calls wait, and must not block
 	 */
@@ -85,7 +90,7 @@ final class KeyTurns {
 	}
 
 	private synchronized @Nullable Turn takeReady() {
-		for (int depth = CallChain.MAX_DEPTH; depth >= this.running / this.limit; depth--) {
+		for (int depth = CallChain.MAX_DEPTH; depth >= lowestAdmittedDepth(); depth--) {
 			while (!this.ready.get(depth).isEmpty()) {
 				String key = this.ready.get(depth).removeFirst();
 				if (!this.turns.containsKey(key) && !this.queues.of(key).isEmpty()) {
@@ -95,6 +100,27 @@ final class KeyTurns {
 			}
 		}
 		return null;
+	}
+
+	private int lowestAdmittedDepth() {
+		return (this.running < this.limit) ? 0 : Math.max(1, this.running / this.limit - this.growth);
+	}
+
+	/**
+	 * Admits more nested calls if no turn has ended since the last check. Deep calls may
+	 * all wait for a key whose own, shallower call is not admitted.
+	 */
+	void growIfStalled() {
+		synchronized (this) {
+			if (this.running < this.limit) {
+				this.growth = 0;
+			}
+			else if (!this.hasTurnEnded && this.ready.stream().skip(1).anyMatch((keys) -> !keys.isEmpty())) {
+				this.growth = Math.min(this.growth + 1, CallChain.MAX_DEPTH);
+			}
+			this.hasTurnEnded = false;
+		}
+		startReady();
 	}
 
 	private Turn begin(String key, int depth) {
@@ -139,7 +165,10 @@ final class KeyTurns {
 				return false;
 			}
 			this.turns.remove(turn.key);
-			this.running -= (turn.depth != Turn.ONLY_SAVES) ? 1 : 0;
+			if (turn.depth != Turn.ONLY_SAVES) {
+				this.running--;
+				this.hasTurnEnded = true;
+			}
 			markReady(turn.key);
 		}
 		startReady();

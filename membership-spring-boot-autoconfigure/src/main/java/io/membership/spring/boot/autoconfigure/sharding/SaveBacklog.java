@@ -5,6 +5,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -27,6 +29,9 @@ final class SaveBacklog {
 
 	/** The keys that have not been handed to the workers, by their first change. */
 	private final Queue<Change> changes = new ArrayDeque<>();
+
+	/** The keys whose latest save has failed. */
+	private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
 	private final LongSupplier nanoTime;
 
@@ -66,13 +71,25 @@ final class SaveBacklog {
 	}
 
 	/** Records that the changes of a key were saved or dropped. */
-	synchronized void remove() {
+	synchronized void remove(String key) {
+		this.failed.remove(key);
 		this.size--;
 	}
 
-	/** The number of keys also bounds the heap while the saves fail. */
+	void onFailed(String key) {
+		this.failed.add(key);
+	}
+
+	/**
+	 * Keys whose saves fail count only by their number, which bounds the heap. They would
+	 * otherwise stop the changes of all other keys during an outage.
+	 */
 	boolean isFull() {
-		return this.size >= this.maxKeys || isTooSlow();
+		return this.size >= this.maxKeys || (this.size - this.failed.size()) * this.nanosPerSave > this.maxDrainNanos;
+	}
+
+	Duration timeToSave() {
+		return Duration.ofNanos((long) drainNanos());
 	}
 
 	/** Returns whether the saves might not end within the handover timeout. */

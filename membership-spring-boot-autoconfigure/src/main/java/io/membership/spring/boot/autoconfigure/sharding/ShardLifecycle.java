@@ -103,12 +103,14 @@ final class ShardLifecycle {
 		}
 	}
 
-	/** Leaves half of the time to the saves, because a call may hang. */
+	/** Leaves enough time to the saves, because calls may hang or add to the backlog. */
 	private void finishWithdrawal() {
 		beginWithdrawal();
 		List<OpenCalls> calls = Objects.requireNonNullElse(this.lastCalls.get(), List.of());
 		ConditionWaiter.await(this.platform, this.deadline.remaining().dividedBy(2),
-				() -> calls.stream().noneMatch(OpenCalls::isAwaited));
+				() -> calls.stream().noneMatch(OpenCalls::isAwaited) || this.jobs.stream()
+					.anyMatch((
+							job) -> job.keys().timeToSave().multipliedBy(2).compareTo(this.deadline.remaining()) >= 0));
 		withdraw();
 	}
 

@@ -34,6 +34,15 @@ class KeyTurnsTests {
 	}
 
 	@Test
+	void onlyNestedCallsAreAdmittedWhileNoTurnEnds() {
+		IntStream.range(0, 5).forEach((key) -> add("inner" + key, new CallChain(1, List.of(7))));
+		add("outer", CallChain.NONE);
+		assertThat(this.started).hasSize(4);
+		IntStream.range(0, 5).forEach((_) -> this.turns.growIfStalled());
+		assertThat(this.started).map(KeyTurns.Turn::key).hasSize(5).doesNotContain("outer");
+	}
+
+	@Test
 	void keyThatWaitsForTheLimitCanBeSaved() {
 		List.of("a", "b", "c").forEach((key) -> add(key, CallChain.NONE));
 		assertThat(this.turns.takeOrDelegate("c")).isNotNull();

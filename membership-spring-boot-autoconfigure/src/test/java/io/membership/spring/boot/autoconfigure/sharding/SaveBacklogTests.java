@@ -24,7 +24,7 @@ class SaveBacklogTests {
 	void backlogIsFullWhenItsSavesWouldTakeHalfOfTheHandoverTimeout() {
 		save(50);
 		assertThat(fill()).isEqualTo(301);
-		this.backlog.remove();
+		this.backlog.remove("key0");
 		assertThat(this.backlog.isFull()).isFalse();
 	}
 

@@ -51,6 +51,18 @@ class ShardedShutdownTests {
 	}
 
 	@Test
+	void shutdownDoesNotWaitForCallsWhileItsSavesNeedTheTime() {
+		Instance closing = this.cluster.form(1, "membership.sharding.max-keys=300");
+		// Until a save has succeeded, these keys are assumed to need 18 s
+		this.cluster.failToSaveFor(Duration.ofSeconds(5));
+		IntStream.range(0, 300).forEach((key) -> closing.increment("key" + key).join());
+		CompletableFuture<Integer> waiting = closing.increment("further");
+		closing.context.close();
+		assertThat(failureOf(waiting).mayHaveRun()).isFalse();
+		assertThat(this.cluster.database).hasSize(300);
+	}
+
+	@Test
 	void callsOfADestroyMethodRun() {
 		Instance closing = this.cluster.form(2);
 		String key = this.cluster.instances.getLast().ownKey();

@@ -131,6 +131,16 @@ class ShardedStateTests {
 	}
 
 	@Test
+	void instanceThatStaysWithoutAQuorumUnloadsItsKeys() {
+		Instance first = this.cluster.form(2, "membership.ownership.minimum-members=2");
+		first.incrementAll();
+		this.cluster.instances.getLast().context.close();
+		this.network.run(Duration.ofSeconds(4));
+		assertThat(first.loadedKeys()).isZero();
+		assertThat(this.cluster.database).hasSameSizeAs(KEYS);
+	}
+
+	@Test
 	void idleKeysAreSavedAndDropped() {
 		Instance only = this.cluster.form(1, "membership.sharding.idle-timeout=20");
 		only.incrementAll();

@@ -157,6 +157,20 @@ class SlowKeyTests {
 	}
 
 	@Test
+	void callOfAHandlersCallbackContinuesItsChain() {
+		Instance only = this.cluster.form(1);
+		// A simulated handler that waits would pass its chain on to all other tasks
+		List<CompletableFuture<Integer>> inner = new ArrayList<>();
+		this.cluster.duringCalls
+			.add(() -> inner.add(only.increment("first").thenCompose((_) -> only.add.send("outer", 1, BRIEF))));
+		this.cluster.duringCalls.add(() -> {
+		});
+		this.cluster.duringCalls.add(() -> this.network.run(Duration.ofSeconds(1)));
+		only.increment("outer").join();
+		assertThat(failureOf(inner.getFirst())).hasMessageContaining("own chain");
+	}
+
+	@Test
 	void callThatTimesOutWhileItWaitsForTheLimitNeverStarts() {
 		Instance only = this.cluster.form(1, "membership.sharding.max-running-handlers=1");
 		this.cluster.duringCalls.add(() -> this.network.run(Duration.ofSeconds(1)));

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.membership.spring.boot.test.sharding.CounterCluster.Instance;
@@ -75,6 +76,15 @@ class WriteBehindTests {
 		assertThat(only.read("other").join()).isZero();
 		assertThat(this.cluster.database).isEmpty();
 		assertThat(replies).map(CompletableFuture::join).containsOnly(1);
+	}
+
+	@Test
+	void keysWhoseSavesFailDoNotStopTheChangesOfOthers() {
+		Instance only = this.cluster.form(1);
+		this.cluster.failsToSave = (_) -> true;
+		assertThat(IntStream.range(0, 600)
+			.mapToObj((key) -> only.add.send("key" + key, 1, Duration.ofSeconds(2)))
+			.toList()).map(CompletableFuture::join).containsOnly(1);
 	}
 
 	static Stream<RuntimeException> saveThatCanNeverSucceedIsReportedAndNotRepeated() {
