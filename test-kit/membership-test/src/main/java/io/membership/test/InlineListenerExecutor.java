@@ -1,17 +1,18 @@
 package io.membership.test;
 
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Calls a node's listeners on the thread that advances virtual time. The calls happen
- * after the protocol task that caused the event has finished. A listener must not block,
- * because that would stop the whole simulation.
+ * Calls a node's listeners as an event of the simulation, after the protocol task that
+ * caused the call has finished. A listener must not block, because that would stop the
+ * whole simulation.
  */
 final class InlineListenerExecutor extends AbstractExecutorService {
 
@@ -19,17 +20,19 @@ final class InlineListenerExecutor extends AbstractExecutorService {
 
 	private final LongSupplier delayNanos;
 
-	private final Queue<Runnable> calls = new ArrayDeque<>();
+	private final Executor threads;
+
+	private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
 
 	private volatile boolean stopped;
 
-	InlineListenerExecutor(VirtualNetwork network) {
-		this(network, () -> 0);
-	}
-
-	InlineListenerExecutor(VirtualNetwork network, LongSupplier delayNanos) {
+	/**
+	 * @param threads runs the calls before the simulation's next event
+	 */
+	InlineListenerExecutor(VirtualNetwork network, LongSupplier delayNanos, Executor threads) {
 		this.network = network;
 		this.delayNanos = delayNanos;
+		this.threads = threads;
 	}
 
 	@Override
@@ -38,9 +41,15 @@ final class InlineListenerExecutor extends AbstractExecutorService {
 			throw new RejectedExecutionException("The simulated node has stopped, so it cannot call its listeners");
 		}
 		this.network.locked(() -> {
-			this.network.after(this.delayNanos.getAsLong(), this::callAll);
+			this.network.after(this.delayNanos.getAsLong(), this::startCalls);
 			return this.calls.add(call);
 		});
+	}
+
+	private void startCalls() {
+		if (!this.calls.isEmpty()) {
+			this.threads.execute(this::callAll);
+		}
 	}
 
 	private boolean callAll() {

@@ -4,8 +4,11 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,11 @@ import org.slf4j.LoggerFactory;
  * <li>The listener exceeds {@link #TURN_LIMIT}, for example because it waits for the
  * test. It then continues in parallel with the simulation.</li>
  * </ul>
+ * <p>
+ * The handlers of messages take turns in the same queue. They have a longer limit,
+ * because their requests time out as soon as the simulation continues. A handler that
+ * waits for its own requests without advancing the time, as in {@code allOf}, leaves the
+ * queue until they have ended.
  */
 final class ListenerScheduler {
 
@@ -33,6 +41,11 @@ final class ListenerScheduler {
 
 	/** The real time after which a listener loses its turn. */
 	static final Duration TURN_LIMIT = Duration.ofSeconds(2);
+
+	private static final Duration HANDLER_TURN_LIMIT = Duration.ofSeconds(30);
+
+	/** Shorter waits of a handler are incidental, such as the wait for a lock. */
+	private static final int POLLS_OF_A_WAIT = 10;
 
 	private final ReentrantLock networkLock;
 
@@ -45,7 +58,38 @@ final class ListenerScheduler {
 
 	/** Submits a task that starts when it has the turn. */
 	void execute(Executor executor, Runnable task) {
-		Call call = new Call();
+		submit(new Call(false), executor, task);
+	}
+
+	/** Like {@link #execute}, for the handlers of messages. */
+	void executeHandler(Executor executor, Runnable task) {
+		submit(new Call(true), executor, task);
+	}
+
+	boolean isCallOnCurrentThread() {
+		return this.calls.stream().anyMatch(Call::isOnCurrentThread);
+	}
+
+	/** Records a request of the handler that is running on the current thread, if any. */
+	synchronized void expectReply(CompletionStage<?> reply) {
+		for (Call call : this.calls) {
+			if (call.isHandler && call.isOnCurrentThread()) {
+				call.openRequests++;
+				CompletionStage<?> _ = reply.whenComplete((_, _) -> onReply(call));
+				return;
+			}
+		}
+	}
+
+	private synchronized void onReply(Call call) {
+		call.openRequests--;
+		if (call.openRequests == 0 && call.isSetAside) {
+			call.isSetAside = false;
+			this.calls.add(call);
+		}
+	}
+
+	private void submit(Call call, Executor executor, Runnable task) {
 		synchronized (this) {
 			this.calls.add(call);
 		}
@@ -65,7 +109,7 @@ final class ListenerScheduler {
 			// The protocol task that submitted the call may still be running
 			this.networkLock.lock();
 			this.networkLock.unlock();
-			awaitTurn();
+			awaitTurn(false);
 			task.run();
 		}
 		finally {
@@ -74,12 +118,20 @@ final class ListenerScheduler {
 	}
 
 	private synchronized void remove(Call call) {
+		call.isSetAside = false;
 		this.calls.remove(call);
 		notifyAll();
 	}
 
 	/** Lets all other calls run first, even if the current thread has the turn. */
 	void yieldTurn() {
+		yieldTurn(false);
+	}
+
+	/**
+	 * @param passesWaitingHandler see {@link #awaitTurn}
+	 */
+	void yieldTurn(boolean passesWaitingHandler) {
 		if (this.calls.isEmpty()) {
 			return;
 		}
@@ -91,18 +143,31 @@ final class ListenerScheduler {
 				notifyAll();
 			}
 		}
-		awaitTurn();
+		awaitTurn(passesWaitingHandler);
 	}
 
 	/**
 	 * Waits until the current thread has the turn or, if it runs no call, until all calls
 	 * have ended. The network's lock is released meanwhile, because listeners need it to
 	 * call a node.
+	 * @param passesWaitingHandler whether a thread that runs no call continues beside a
+	 * handler that is waiting, because the handler may wait for that thread
 	 */
-	void awaitTurn() {
-		if (!this.calls.isEmpty()) {
-			withoutNetworkLock(this::awaitOtherCalls);
+	void awaitTurn(boolean passesWaitingHandler) {
+		if (this.calls.isEmpty()) {
+			return;
 		}
+		boolean passes = passesWaitingHandler && !isCallOnCurrentThread();
+		AtomicBoolean hasPassed = new AtomicBoolean();
+		// Another thread can add a call before this one has the network's lock again
+		while (!hasPassed.get() && isTurnOfAnotherThread()) {
+			withoutNetworkLock(() -> hasPassed.set(awaitOtherCalls(passes)));
+		}
+	}
+
+	private boolean isTurnOfAnotherThread() {
+		Call first = this.calls.peek();
+		return first != null && !first.isOnCurrentThread();
 	}
 
 	void withoutNetworkLock(Runnable action) {
@@ -120,22 +185,33 @@ final class ListenerScheduler {
 		}
 	}
 
-	private synchronized void awaitOtherCalls() {
+	/** Returns whether the current thread continues although a call precedes it. */
+	private synchronized boolean awaitOtherCalls(boolean passesWaitingHandler) {
+		boolean hasPassed = false;
 		boolean isInterrupted = false;
 		Call awaited = null;
 		long deadline = 0;
+		int waitingPolls = 0;
 		for (Call first = this.calls.peek(); first != null && !first.isOnCurrentThread(); first = this.calls.peek()) {
 			if (first != awaited) {
 				awaited = first;
-				deadline = System.nanoTime() + TURN_LIMIT.toNanos();
+				waitingPolls = 0;
+				deadline = System.nanoTime() + first.limit().toNanos();
 			}
-			if (first.isBlockedByCurrentThread()) {
+			if ((passesWaitingHandler && first.isWaitingHandler()) || first.isBlockedByCurrentThread()) {
 				takeTurnBack();
+				hasPassed = true;
 				break;
+			}
+			waitingPolls = first.mayWaitForReply() ? waitingPolls + 1 : 0;
+			if (waitingPolls >= POLLS_OF_A_WAIT) {
+				remove(first);
+				first.isSetAside = true;
+				continue;
 			}
 			if (System.nanoTime() - deadline > 0) {
 				logger.warn("A listener has not returned within {} s, so the simulation continues beside it and "
-						+ "may differ between runs: thread={}", TURN_LIMIT.toSeconds(), first.thread);
+						+ "may differ between runs: thread={}", first.limit().toSeconds(), first.thread);
 				remove(first);
 				continue;
 			}
@@ -150,6 +226,7 @@ final class ListenerScheduler {
 		if (isInterrupted) {
 			Thread.currentThread().interrupt();
 		}
+		return hasPassed;
 	}
 
 	/** Moves the current thread's call, if it has one, to the front of the queue. */
@@ -164,6 +241,33 @@ final class ListenerScheduler {
 
 		/** The thread that runs the call, or {@code null} if it has not started. */
 		private volatile @Nullable Thread thread;
+
+		private final boolean isHandler;
+
+		/** Guarded by the scheduler's monitor. */
+		private int openRequests;
+
+		/** Whether the call returns to the queue. Guarded by the scheduler's monitor. */
+		private boolean isSetAside;
+
+		Call(boolean isHandler) {
+			this.isHandler = isHandler;
+		}
+
+		Duration limit() {
+			return this.isHandler ? HANDLER_TURN_LIMIT : TURN_LIMIT;
+		}
+
+		boolean isWaitingHandler() {
+			Thread handler = this.thread;
+			return this.isHandler && handler != null && BackgroundTime.isWaiting(handler);
+		}
+
+		/** A thread that sleeps or advances the time has no blocker. */
+		boolean mayWaitForReply() {
+			Thread handler = this.thread;
+			return this.openRequests > 0 && handler != null && LockSupport.getBlocker(handler) != null;
+		}
 
 		boolean isOnCurrentThread() {
 			return Thread.currentThread().equals(this.thread);

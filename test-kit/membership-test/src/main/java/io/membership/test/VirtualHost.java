@@ -272,6 +272,10 @@ public final class VirtualHost implements SeededPlatform {
 			return true;
 		}
 		long deadline = System.nanoTime() + timeout.toNanos();
+		return this.network.backgroundTime().suspendDuring(() -> awaitListenersUntil(deadline));
+	}
+
+	private boolean awaitListenersUntil(long deadline) {
 		// The caller may be a listener of another host
 		this.network.listeners().yieldTurn();
 		try {
@@ -347,7 +351,7 @@ public final class VirtualHost implements SeededPlatform {
 	@Override
 	public ExecutorService createEventThread(ThreadFactory factory) {
 		if (this.callsListenersInline) {
-			return new InlineListenerExecutor(this.network, () -> this.listenerDelayNanos);
+			return new InlineListenerExecutor(this.network, () -> this.listenerDelayNanos, Runnable::run);
 		}
 		ListenerThreadExecutor created = new ListenerThreadExecutor(this.network, (task) -> {
 			Thread thread = factory.newThread(task);
@@ -363,13 +367,23 @@ public final class VirtualHost implements SeededPlatform {
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * This implementation calls them on the thread that advances virtual time, because a
-	 * request would otherwise time out before a real thread has answered it. A listener
-	 * or responder must therefore not block.
+	 * The simulation waits for each of them, because a request would otherwise time out
+	 * before it has been answered. A listener or responder must therefore not block.
 	 */
 	@Override
 	public ExecutorService createMessageHandlerThread(ThreadFactory factory) {
-		return new InlineListenerExecutor(this.network);
+		return new InlineListenerExecutor(this.network, () -> 0, new HandlerThreads(this.network, factory));
+	}
+
+	@Override
+	public void expectDelivery() {
+		this.network.backgroundTime().expectDelivery();
+	}
+
+	@Override
+	public void expectReply(CompletionStage<?> reply) {
+		this.network.backgroundTime().expectReply(reply);
+		this.network.listeners().expectReply(reply);
 	}
 
 	@Override

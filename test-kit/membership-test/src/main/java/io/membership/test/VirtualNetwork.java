@@ -41,16 +41,18 @@ import org.jspecify.annotations.Nullable;
  * assertThat(a.member("b:3301").orElseThrow().status()).isEqualTo(MemberStatus.DEAD);
  * </pre>
  * <p>
- * Time advances only in {@link #run} and {@link #runUntil}, and while a thread waits for
- * the result of {@link Membership#probeUri}. Every host name resolves unless
- * {@link #name} overrides it. Packets to an address that no node has ever bound are lost.
+ * By default, time advances only in {@link #run} and {@link #runUntil}, and in
+ * {@code get} or {@code join} on the future of a probe or a request. Every host name
+ * resolves unless {@link #name} overrides it. Packets to an address that no node has ever
+ * bound are lost.
  * <p>
  * Prefer this class to a mocked {@link Membership}. A mock produces only the event
  * sequences that its author expects, whereas real nodes also produce unexpected ones.
  * Listeners of membership events and published events run on a separate thread, as in
  * production, so they do not see the test's transaction or security context. The
- * listeners and responders of topics run on the thread that advances virtual time. They
- * must not block, because the simulation would wait for them indefinitely.
+ * listeners and responders of topics run on the thread that advances virtual time, unless
+ * you call {@link #useBackgroundThreads()}. They must not block, because the simulation
+ * would wait for them indefinitely.
  * <p>
  * The seed determines the whole simulation, including the wall clock and the salts of
  * encrypted packets. Listeners run one at a time, and the simulation waits for each of
@@ -79,6 +81,8 @@ public final class VirtualNetwork {
 	private final VirtualTime time = new VirtualTime();
 
 	private final RealTimeWork realTimeWork = new RealTimeWork();
+
+	private final BackgroundTime backgroundTime = new BackgroundTime(this);
 
 	private final long startMicros;
 
@@ -340,6 +344,24 @@ public final class VirtualNetwork {
 	}
 
 	/**
+	 * Makes messages and events independent of the test's thread, as they are in
+	 * production. The Spring Boot test starter calls this method. It has two effects:
+	 * <ul>
+	 * <li>The listeners and responders of topics run on their own threads, so they do not
+	 * see the test's transaction or thread-local values. They still run one at a time,
+	 * and the simulation waits for each of them for up to 30 seconds.</li>
+	 * <li>Virtual time follows real time while the test's thread sleeps or waits, if a
+	 * request is open or a message or event was just sent. It also does so while a
+	 * request of another thread is open, such as that of a web server.</li>
+	 * </ul>
+	 * The test's thread is the one that has last called this method, {@link #run} or
+	 * {@link #runUntil}.
+	 */
+	public void useBackgroundThreads() {
+		this.backgroundTime.enable();
+	}
+
+	/**
 	 * Returns the virtual time since the network was created.
 	 * @return the elapsed time
 	 */
@@ -362,6 +384,12 @@ public final class VirtualNetwork {
 	 * @return whether the condition was met within the limit
 	 */
 	public boolean runUntil(BooleanSupplier condition, Duration limit) {
+		this.backgroundTime.onExplicitRun();
+		return advanceUntil(condition, limit);
+	}
+
+	/** Like {@link #runUntil}, for a thread that need not be the test's. */
+	boolean advanceUntil(BooleanSupplier condition, Duration limit) {
 		return locked(() -> {
 			long end = nanos() + limit.toNanos();
 			return this.time.runUntil(
@@ -393,10 +421,12 @@ public final class VirtualNetwork {
 		if (this.lock.isHeldByCurrentThread()) {
 			return action.get();
 		}
-		this.listeners.awaitTurn();
-		T result = read(action);
-		this.listeners.yieldTurn();
-		return result;
+		return this.backgroundTime.suspendDuring(() -> {
+			this.listeners.awaitTurn(true);
+			T result = read(action);
+			this.listeners.yieldTurn(true);
+			return result;
+		});
 	}
 
 	/**
@@ -454,6 +484,10 @@ public final class VirtualNetwork {
 
 	RealTimeWork realTimeWork() {
 		return this.realTimeWork;
+	}
+
+	BackgroundTime backgroundTime() {
+		return this.backgroundTime;
 	}
 
 	ListenerScheduler listeners() {

@@ -58,7 +58,7 @@ final class VirtualTimeFuture<T> extends CompletableFuture<T> {
 	}
 
 	private void advanceTime(Duration limit) {
-		this.network.runUntil(() -> isDone() || this.isCompleting.get(), limit);
+		this.network.advanceUntil(() -> isDone() || this.isCompleting.get(), limit);
 	}
 
 	/**

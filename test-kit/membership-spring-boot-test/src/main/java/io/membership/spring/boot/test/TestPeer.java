@@ -58,10 +58,9 @@ public sealed class TestPeer permits TestInstance {
 
 	/**
 	 * Returns this peer's typed messages, which use the application's JSON mapping.
-	 * Listeners and handlers run on the thread that advances virtual time, so they must
-	 * not block. Call {@link TestMesh#run} after subscribing, so that the other members
-	 * learn of the topic. Calling {@code join()} on the future of a request also advances
-	 * the time.
+	 * Virtual time stands still while a listener or handler runs, so they must not block.
+	 * Call {@link TestMesh#run} after subscribing, so that the other members learn of the
+	 * topic. Calling {@code join()} on the future of a request also advances the time.
 	 * @return the typed messages
 	 */
 	public ClusterMessages messages() {

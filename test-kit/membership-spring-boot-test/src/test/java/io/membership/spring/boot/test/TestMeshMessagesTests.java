@@ -141,7 +141,7 @@ class TestMeshMessagesTests {
 		}
 
 		@RepeatedTest(2)
-		void listenerThatATestAddsRunsOnTheTestsThread() {
+		void listenerThatATestAddsRunsOnceOnAnotherThread() {
 			List<Thread> threads = new ArrayList<>();
 			TopicRegistration registration = this.messages.topic("news", String.class)
 				.subscribe((_, _) -> threads.add(Thread.currentThread()));
@@ -149,7 +149,7 @@ class TestMeshMessagesTests {
 				this.mesh.addPeer("b:3301").messages().topic("news", String.class).publish("hello");
 				this.mesh.runUntil(() -> !threads.isEmpty());
 			}
-			assertThat(threads).containsExactly(Thread.currentThread());
+			assertThat(threads).hasSize(1).doesNotContain(Thread.currentThread());
 		}
 
 	}
