@@ -20,9 +20,6 @@ final class KeyBatch<S> {
 	 */
 	private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	private static final KeyReply LATE = KeyReply.of(KeyReply.Status.TRY_AGAIN,
-			"Earlier calls have not ended on the key's owner");
-
 	private static final KeyReply SAVES_LAG = KeyReply.of(KeyReply.Status.TRY_AGAIN,
 			"The key's owner has too many unsaved keys, because its saves are slow or fail");
 
@@ -85,7 +82,7 @@ final class KeyBatch<S> {
 							+ "' on the key's owner " + this.job.node().myself().uri());
 		}
 		if (calls.hasExpired(request, this.job.scheduler().nanoTime())) {
-			return LATE;
+			return KeyReply.LATE;
 		}
 		if (handler.writes() && !this.keys.mayChange(this.key)) {
 			return SAVES_LAG;

@@ -26,6 +26,8 @@ record KeyReply(Status status, byte[] content) {
 
 	static final KeyReply MOVING = of(Status.TRY_AGAIN, "Its key is moving to another instance");
 
+	static final KeyReply LATE = of(Status.TRY_AGAIN, "Earlier calls have not ended on the key's owner");
+
 	/** The tab tells the caller to try the next instance in the key's order. */
 	static final KeyReply LEAVING = of(Status.TRY_AGAIN, "\tIts key's owner is giving it up");
 

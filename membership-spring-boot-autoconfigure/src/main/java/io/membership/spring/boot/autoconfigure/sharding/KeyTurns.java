@@ -140,9 +140,9 @@ final class KeyTurns {
 		return first;
 	}
 
-	/** Removes and returns the waiting calls of some keys. */
-	synchronized List<ReceivedCalls> removeIf(Predicate<String> keys) {
-		List<ReceivedCalls> removed = this.queues.entries().stream().filter((calls) -> keys.test(calls.key())).toList();
+	/** Removes and returns some of the waiting calls. */
+	synchronized List<ReceivedCalls> removeIf(Predicate<ReceivedCalls> filter) {
+		List<ReceivedCalls> removed = this.queues.entries().stream().filter(filter).toList();
 		removed.forEach(this.queues::remove);
 		return removed;
 	}

@@ -74,6 +74,10 @@ final class ReceivedCalls implements KeyQueues.Entry {
 		return nowNanos - this.startNanos >= TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
 	}
 
+	boolean haveAllExpired(long nowNanos) {
+		return this.requests.stream().allMatch((request) -> hasExpired(request, nowNanos));
+	}
+
 	/** Returns the replies so far, which may be changed until they are sent. */
 	List<KeyReply> replies() {
 		return this.replies;

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.membership.MessageException;
 import io.membership.MessageFailure;
+import io.membership.spring.boot.sharding.ShardedOperation;
 import io.membership.spring.boot.test.sharding.CounterCluster.Instance;
 import io.membership.test.VirtualNetwork;
 import org.junit.jupiter.api.AutoClose;
@@ -177,6 +178,23 @@ class SlowKeyTests {
 		CompletableFuture<Integer> _ = only.increment("slow");
 		assertThat(failureOf(only.add.send("key", 100, BRIEF)).reason()).isEqualTo(MessageFailure.TIMEOUT);
 		assertThat(only.increment("key").join()).isOne();
+	}
+
+	@Test
+	void callsThatHaveTimedOutBehindAHangingHandlerMakeRoom() {
+		Instance only = this.cluster.form(1, "membership.sharding.max-running-handlers=1");
+		ShardedOperation<String, Void> write = only.job.handle("write", String.class, Void.class, (_, _) -> null);
+		String text = "x".repeat(3 << 20);
+		List<MessageFailure> reasons = new ArrayList<>();
+		this.cluster.duringCalls.add(() -> this.network.run(Duration.ofSeconds(30)));
+		CompletableFuture<?> _ = only.increment("hanging");
+		CompletableFuture<?> calls = CompletableFuture.completedFuture(null);
+		for (String key : KEYS.subList(0, 12)) {
+			calls = calls.thenCompose((_) -> write.send(key, text, Duration.ofSeconds(1))
+				.handle((_, failure) -> reasons.add(((MessageException) failure).reason())));
+		}
+		this.network.run(Duration.ofSeconds(30));
+		assertThat(reasons).hasSize(12).containsOnly(MessageFailure.TIMEOUT);
 	}
 
 	@Test
