@@ -99,7 +99,7 @@ final class MembershipAutoServiceRegistration extends BeforeOrAfterNodeLifecycle
 	@Override
 	public void stop() {
 		invokeLifecycles(RegistrationLifecycle::postProcessBeforeStopRegister);
-		this.registry.deregister(this.registration);
+		this.registry.endRegistration();
 		setRunning(false);
 		invokeLifecycles(RegistrationLifecycle::postProcessAfterStopRegister);
 	}

@@ -3,7 +3,9 @@ package io.membership.spring.boot.autoconfigure.discovery;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.membership.Membership;
 import io.membership.spring.boot.autoconfigure.LoopbackCluster;
+import io.membership.spring.boot.autoconfigure.discovery.internal.metadata.ServiceDescription;
 import io.membership.spring.boot.autoconfigure.node.MembershipAutoConfiguration;
 import org.junit.jupiter.api.Test;
 
@@ -21,26 +23,47 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ShutdownOrderTests {
 
+	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
+				MembershipDiscoveryAutoConfiguration.class, MembershipServiceRegistryAutoConfiguration.class))
+		.withPropertyValues(LoopbackCluster.properties("membership.discovery.port=80"));
+
 	@Test
 	void instanceRefusesTrafficBeforeOtherListenersRunAndCannotBecomeReadyAgain() {
 		List<String> statuses = new ArrayList<>();
-		new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(MembershipAutoConfiguration.class,
-					MembershipDiscoveryAutoConfiguration.class, MembershipServiceRegistryAutoConfiguration.class))
-			.withPropertyValues(LoopbackCluster.properties("membership.discovery.port=80"))
-			.withInitializer((context) -> context.addApplicationListener((event) -> {
-				if (event instanceof ContextClosedEvent) {
-					statuses.add(status(context));
-					AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-					statuses.add(status(context));
-				}
-			}))
-			.run((context) -> {
-				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
-						ReadinessState.ACCEPTING_TRAFFIC);
+		this.contextRunner.withInitializer((context) -> context.addApplicationListener((event) -> {
+			if (event instanceof ContextClosedEvent) {
 				statuses.add(status(context));
-			});
+				AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+				statuses.add(status(context));
+			}
+		})).run((context) -> {
+			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+			statuses.add(status(context));
+		});
 		assertThat(statuses).containsExactly("UP", "REFUSING_TRAFFIC", "REFUSING_TRAFFIC");
+	}
+
+	/** Work that is still running can delay the leave beyond the registration's end. */
+	@Test
+	void instanceKeepsItsServiceUntilItLeaves() {
+		this.contextRunner.withPropertyValues("spring.application.name=orders").run((context) -> {
+			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+			Membership node = context.getBean(Membership.class);
+			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.REFUSING_TRAFFIC);
+			context.getBean(MembershipAutoServiceRegistration.class).stop();
+			assertThat(ServiceDescription.nameOf(node.myself())).isEqualTo("orders");
+			assertThat(ServiceDescription.availabilityOf(node.myself())).isEqualTo("REFUSING_TRAFFIC");
+		});
+	}
+
+	@Test
+	void instanceThatStillAcceptsTrafficRemovesItsService() {
+		this.contextRunner.run((context) -> {
+			AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+			context.getBean(MembershipAutoServiceRegistration.class).stop();
+			assertThat(ServiceDescription.of(context.getBean(Membership.class).myself())).isNull();
+		});
 	}
 
 	private static String status(ApplicationContext context) {
