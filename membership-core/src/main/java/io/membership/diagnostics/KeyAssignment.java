@@ -8,7 +8,8 @@ import io.membership.MemberUri;
  * How the keys of one job are divided, according to this node's member list.
  *
  * @param participants the members to which keys are assigned, in no particular order
- * @param hasQuorum whether enough members take part for the keys to have owners
+ * @param hasQuorum whether the job requires no quorum, or enough members take part and
+ * respond
  * @param isClaiming whether this node waits for others to release keys to it
  */
 public record KeyAssignment(List<Participant> participants, boolean hasQuorum, boolean isClaiming) {

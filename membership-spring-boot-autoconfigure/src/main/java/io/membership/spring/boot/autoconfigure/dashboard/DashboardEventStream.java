@@ -77,7 +77,9 @@ final class DashboardEventStream implements MembershipListener, ListenerThreadin
 	/** How long a client may leave frames unread before it is disconnected. */
 	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-	private static final byte[] HEARTBEAT_FRAME = "event: beat\ndata: {}\n\n".getBytes(StandardCharsets.US_ASCII);
+	private static final String HEARTBEAT = "event: beat\ndata: {}\n\n";
+
+	private static final byte[] HEARTBEAT_FRAME = HEARTBEAT.getBytes(StandardCharsets.US_ASCII);
 
 	/** The SSE field that sets the browser's reconnection delay, in milliseconds. */
 	private static final String RETRY_FIELD = "retry: 2000\n";
@@ -190,10 +192,13 @@ final class DashboardEventStream implements MembershipListener, ListenerThreadin
 
 	private SseFrameCursor cursor(@Nullable String lastEventId) {
 		long number = number(lastEventId);
-		if (number >= 0 && this.frames.canResumeFrom(number)) {
-			return new SseFrameCursor(this.frames, number, (RETRY_FIELD + '\n').getBytes(StandardCharsets.US_ASCII));
-		}
 		long last = this.frames.lastNumber();
+		if (number >= 0 && this.frames.canResumeFrom(number)) {
+			// The page stays stale until its first event, so one that has missed nothing
+			// gets a heartbeat at once
+			String opening = RETRY_FIELD + ((number == last) ? HEARTBEAT : "\n");
+			return new SseFrameCursor(this.frames, number, opening.getBytes(StandardCharsets.US_ASCII));
+		}
 		// Forget the last published diagnostics, so that the next frame includes them.
 		// The new client starts with newer values, and would otherwise miss a change back
 		// to the published ones.

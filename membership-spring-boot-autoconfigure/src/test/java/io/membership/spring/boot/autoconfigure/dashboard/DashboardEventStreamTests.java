@@ -17,7 +17,6 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests for {@link DashboardEventStream}, without a server.
  */
-@Tag("slow")
 class DashboardEventStreamTests {
 
 	private final StubCluster cluster = new StubCluster();
@@ -42,6 +41,7 @@ class DashboardEventStreamTests {
 	 * showing the other members.
 	 */
 	@Test
+	@Tag("slow")
 	void clearsOtherMembersWhenThisNodeLeaves() {
 		this.cluster.grow(3);
 		RecordingClient client = this.feed.open(null, RecordingClient::new).orElseThrow();
@@ -54,12 +54,36 @@ class DashboardEventStreamTests {
 			.doesNotContain("\"uri\":\"" + StubCluster.uri(2)));
 	}
 
+	@Test
+	void clientThatHasMissedNothingGetsAHeartbeatAtOnce() {
+		RecordingClient first = this.feed.open(null, RecordingClient::new).orElseThrow();
+		first.writePending();
+
+		// A further change can be published between the two connections
+		await().untilAsserted(() -> {
+			String lastId = first.lastEventId();
+			RecordingClient resumed = this.feed.open(lastId, RecordingClient::new).orElseThrow();
+			resumed.writePending();
+			this.feed.removeClient(resumed);
+			assertThat(resumed.frames).first().asString().contains("event: beat");
+		});
+	}
+
 	private final class RecordingClient extends DashboardClient {
 
 		private final List<String> frames = new CopyOnWriteArrayList<>();
 
 		private RecordingClient(SseFrameCursor cursor) {
 			super(DashboardEventStreamTests.this.feed, cursor);
+		}
+
+		private String lastEventId() {
+			return String.join("", this.frames)
+				.lines()
+				.filter((line) -> line.startsWith("id: "))
+				.toList()
+				.getLast()
+				.substring("id: ".length());
 		}
 
 		@Override

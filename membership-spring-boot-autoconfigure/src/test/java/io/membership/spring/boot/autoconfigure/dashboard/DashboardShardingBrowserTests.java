@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -52,6 +54,12 @@ class DashboardShardingBrowserTests {
 				awaitText("#shards", "rooms", "100.0 %", "40 keys in memory");
 				assertThat(this.browser.visibleTexts("#shards .mark")).isEmpty();
 
+				open(second, 390);
+				await().until(() -> this.browser.driver().findElement(By.id("work")).isDisplayed());
+				this.browser.driver().findElement(By.id("work")).sendKeys("rooms", Keys.ENTER);
+				awaitText("#owner", "Enter a key");
+
+				open(first, 1280);
 				CompletableFuture<Void> calls = callAllKeys(serve(declare(second)));
 				awaitText("#shards", "25.0 %", "75.0 %", uri(second).toString(), "Handover waits",
 						"This node has been saving");

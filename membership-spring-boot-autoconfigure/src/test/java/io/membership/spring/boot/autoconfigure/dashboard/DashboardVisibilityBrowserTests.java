@@ -229,6 +229,73 @@ class DashboardVisibilityBrowserTests {
 	}
 
 	@Test
+	void focusStaysOnASearchResultWhenAnotherSortsBeforeIt() {
+		find("#search").sendKeys("dead");
+		awaitText("#first-matches button", DEAD.toString());
+		browser.run("arguments[0].focus()", find("#first-matches button"));
+		MemberUri first = MemberUri.of("a.example.com", 3301);
+		cluster.add(first, Map.of(), null);
+		try {
+			cluster.declareDead(first);
+			awaitText("#first-matches button:first-child", first.toString());
+			assertThat(focused().getText()).endsWith(DEAD.toString());
+		}
+		finally {
+			cluster.remove(first);
+		}
+	}
+
+	@Test
+	void pageIsStaleUntilItHasDrawnTheNewStateAndKeepsTheFocus() {
+		browser.run("arguments[0].focus()", tile(DEAD));
+		// The next stream stays silent, and no animation frame is drawn, as in a hidden
+		// tab
+		browser
+			.run("""
+					const schedule = setTimeout;
+					window.setTimeout = (task, delay, ...rest) => schedule(task, (task.name === 'connect') ? 0 : delay, ...rest);
+					window.requestAnimationFrame = () => {};
+					window.EventSource = class extends EventTarget {
+						constructor() { super(); window.stream = this; }
+						close() {}
+					};""");
+		DashboardEventStream stream = application.getBean(DashboardEventStream.class);
+		stream.stop();
+		stream.start();
+		await().until(() -> browser.run("return window.stream && true") != null);
+		browser.run("stream.onopen?.()");
+		assertThat(find("#connection").getText()).startsWith("stale since");
+
+		String send = "stream.dispatchEvent(new MessageEvent(arguments[0], { data: arguments[1] }))";
+		browser.run(send, "state", stream.state().replace("\"status\":\"dead\"", "\"status\":\"left\""));
+		assertThat(browser.visibleTexts("#connection, .counts [data-status=left] b")).containsExactly("live", "1");
+		assertThat(focused()).isEqualTo(tile(DEAD));
+
+		browser.run("Object.defineProperty(document, 'hidden', { value: true })");
+		browser.run(send, "change", stream.state());
+		assertThat(browser.driver().getTitle()).startsWith("11/12 alive");
+	}
+
+	@Test
+	void lookupAndPanelExplainWhyAKeyHasNoOwner() {
+		MemberUri suspect = StubCluster.uri(6);
+		List<Participant> owners = List.of(new Participant(suspect, 1, false));
+		shards.set(List
+			.of(new ShardedJobReporter.Job("carts", new KeyAssignment(owners, true, false), 0, 0, Duration.ZERO, 0)));
+		cluster.suspect(suspect);
+		try {
+			open();
+			awaitText("#shards .mark", "Owner suspected");
+			find("#work").sendKeys("carts", Keys.TAB, "alice", Keys.ENTER);
+			awaitText("#owner", "This key has no owner now. The keys of " + suspect + " move unless");
+			assertThat(cutTexts()).isEmpty();
+		}
+		finally {
+			cluster.refute(suspect);
+		}
+	}
+
+	@Test
 	void membersWithoutAnUptimeComeLastInBothDirections() {
 		for (String first : List.of("node-1.", "node-11.")) {
 			find("[data-sort=started]").click();
