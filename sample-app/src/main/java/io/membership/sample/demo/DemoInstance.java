@@ -101,7 +101,14 @@ final class DemoInstance {
 		// Disable AOT mode, because the code that was generated ahead of time defines
 		// only the beans of the main instance
 		SpringProperties.setProperty(AotDetector.AOT_ENABLED, "false");
+		return createApplication().run();
+	}
+
+	SpringApplication createApplication() {
 		SpringApplication application = new SpringApplication(SampleApplication.class);
+		// The version comes from the main class, which Spring Boot cannot find on the
+		// stack of a request
+		application.setMainApplicationClass(SampleApplication.class);
 		application.setEnvironment(environment());
 		this.database = new DatabaseLink();
 		application.addInitializers((context) -> context.getBeanFactory().addBeanPostProcessor(this.database));
@@ -114,7 +121,7 @@ final class DemoInstance {
 			.filter((listener) -> !(listener instanceof LoggingApplicationListener))
 			.filter((listener) -> !(listener instanceof LoggingSystemShutdownListener))
 			.toList());
-		return application.run();
+		return application;
 	}
 
 	/**

@@ -1,8 +1,11 @@
 package io.membership.sample.shop.storefront;
 
 import io.membership.MessageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.context.annotation.Profile;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -21,6 +24,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/carts/{customer:\\w{1,40}}")
 class CartController {
 
+	private static final Logger logger = LoggerFactory.getLogger(CartController.class);
+
 	private final Carts carts;
 
 	CartController(Carts carts) {
@@ -37,9 +42,14 @@ class CartController {
 		return this.carts.add(customer, product);
 	}
 
+	/** The exception's message can contain SQL and addresses, so only the log gets it. */
 	@ExceptionHandler
-	ProblemDetail callFailed(MessageException ex) {
-		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, ex.getMessage());
+	ProblemDetail callFailed(MessageException ex, HttpMethod method) {
+		logger.warn("A call of a cart has failed: {}", ex.getMessage());
+		String detail = (method.equals(HttpMethod.POST) && ex.mayHaveRun())
+				? "We could not confirm that the item was added. Check your cart before you try again."
+				: "Your cart is not available right now. Try again in a moment.";
+		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, detail);
 	}
 
 }

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.test.web.servlet.assertj.MvcTestResult;
 import org.springframework.web.context.WebApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +58,29 @@ class CartTests {
 		assertThat(mvc.post().uri("/carts/{customer}/{product}", longest, longest)).hasStatusOk();
 		assertThat(mvc.post().uri("/carts/{customer}/tea", longest + "x")).hasStatus(HttpStatus.NOT_FOUND);
 		assertThat(mvc.post().uri("/carts/alice/{product}", longest + "x")).hasStatus(HttpStatus.NOT_FOUND);
+	}
+
+	@Test
+	void failureIsAPlainSentence(@Autowired WebApplicationContext context, @Autowired JdbcClient jdbc) {
+		MockMvcTester mvc = MockMvcTester.from(context);
+		this.carts.find("loaded");
+		jdbc.sql("ALTER TABLE cart_item RENAME TO hidden").update();
+		try {
+			assertUnavailable(mvc.post().uri("/carts/loaded/tea").exchange(),
+					"We could not confirm that the item was added. Check your cart before you try again.");
+			String notRun = "Your cart is not available right now. Try again in a moment.";
+			assertUnavailable(mvc.post().uri("/carts/unloaded/tea").exchange(), notRun);
+			assertUnavailable(mvc.get().uri("/carts/unloaded").exchange(), notRun);
+		}
+		finally {
+			jdbc.sql("ALTER TABLE hidden RENAME TO cart_item").update();
+		}
+	}
+
+	private static void assertUnavailable(MvcTestResult result, String detail) {
+		assertThat(result).hasStatus(HttpStatus.SERVICE_UNAVAILABLE)
+			.bodyText()
+			.contains("\"detail\":\"" + detail + "\"");
 	}
 
 	private static String customerOf(TestInstance owner, String prefix) {

@@ -3,6 +3,7 @@ package io.membership.spring.boot.autoconfigure.dashboard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.membership.Membership;
 import io.membership.sample.SampleApplication;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.By;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
@@ -130,15 +132,63 @@ class ShopPageBrowserTests {
 			this.browser.screenshot(Path.of("target", "shop-on-a-phone.png"));
 			assertThat(this.browser
 				.run("""
-						document.querySelector("#tea td:last-child").textContent = "inventory0.inventory.shop.svc.cluster.local:3301";
+						document.querySelector("#tea .instance").textContent = "inventory0.inventory.shop.svc.cluster.local:3301";
 						return document.documentElement.scrollWidth;
 						"""))
 				.isEqualTo(360L);
 		}
 	}
 
+	@Test
+	void cartKeepsItsItemsWhenItsOwnerCrashes() {
+		try (ConfigurableApplicationContext other = start("storefront")) {
+			Membership owner = other.getBean(Membership.class);
+			eventually().until(() -> this.storefront.ownership("carts").owners("any", 2).size() == 2);
+			String customer = IntStream.range(0, 100)
+				.mapToObj((number) -> "customer" + number)
+				.filter((name) -> this.storefront.ownership("carts").owners(name, 1).contains(owner.myself().uri()))
+				.findFirst()
+				.orElseThrow();
+			this.browser.driver().get("http://127.0.0.1:" + this.port + "/shop.html?customer=" + customer);
+			awaitTexts("#cart li, #kept-by", "Your cart is empty.", "Kept by " + owner.myself().uri());
+			List.of("tea", "coffee", "tea").forEach(this::add);
+			awaitTexts("#cart li", "1 × coffee", "2 × tea");
+
+			owner.crash();
+			awaitTexts("#cart li, #kept-by", "1 × coffee", "2 × tea", "Kept by " + this.storefront.myself().uri());
+		}
+	}
+
+	@Test
+	void failureOfTheCartIsAPlainSentence() {
+		awaitTexts("#cart li", "Your cart is empty.");
+		String unconfirmed = "We could not confirm that the tea was added. Check your cart before you try again.";
+		this.jdbc.sql("ALTER TABLE cart_item RENAME TO hidden").update();
+		try {
+			add("tea");
+			awaitTexts("[role=alert]", unconfirmed, "Your cart is not available right now. This page keeps trying.");
+		}
+		finally {
+			this.jdbc.sql("ALTER TABLE hidden RENAME TO cart_item").update();
+		}
+		add("coffee");
+		awaitTexts("[role=alert], #cart li", "", "", "1 × coffee");
+	}
+
+	private void add(String product) {
+		this.browser.driver().findElement(By.cssSelector("#" + product + " button")).click();
+	}
+
+	private void awaitTexts(String selector, String... texts) {
+		eventually().untilAsserted(() -> assertThat(this.browser.visibleTexts(selector)).containsExactly(texts));
+	}
+
 	private ConfigurableApplicationContext startInventory() {
-		return SpringApplication.run(SampleApplication.class, "--spring.profiles.active=inventory", "--demo.members=0",
+		return start("inventory");
+	}
+
+	private ConfigurableApplicationContext start(String service) {
+		return SpringApplication.run(SampleApplication.class, "--spring.profiles.active=" + service, "--demo.members=0",
 				"--shop.restock-cron=-", "--server.port=0", "--server.address=127.0.0.1", "--membership.port=0",
 				"--membership.address=127.0.0.1", "--membership.seeds=" + this.storefront.myself().uri(),
 				"--" + DATABASE);
