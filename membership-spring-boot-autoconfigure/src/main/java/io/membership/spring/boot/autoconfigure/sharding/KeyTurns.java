@@ -144,6 +144,8 @@ final class KeyTurns {
 	synchronized List<ReceivedCalls> removeIf(Predicate<ReceivedCalls> filter) {
 		List<ReceivedCalls> removed = this.queues.entries().stream().filter(filter).toList();
 		removed.forEach(this.queues::remove);
+		// While all handlers hang, nothing else forgets these keys
+		this.ready.forEach((keys) -> keys.removeIf((key) -> this.queues.of(key).isEmpty()));
 		return removed;
 	}
 

@@ -43,6 +43,18 @@ class KeyTurnsTests {
 	}
 
 	@Test
+	void keyWhoseCallsWereRemovedLosesItsPlace() {
+		List.of("a", "b", "c", "d").forEach((key) -> add(key, CallChain.NONE));
+		this.turns.removeIf((calls) -> calls.key().equals("c"));
+		add("c", CallChain.NONE);
+
+		this.turns.poll("a");
+		this.turns.tryEnd(this.started.getFirst());
+
+		assertThat(this.started).map(KeyTurns.Turn::key).containsExactly("a", "b", "d");
+	}
+
+	@Test
 	void keyThatWaitsForTheLimitCanBeSaved() {
 		List.of("a", "b", "c").forEach((key) -> add(key, CallChain.NONE));
 		assertThat(this.turns.takeOrDelegate("c")).isNotNull();
