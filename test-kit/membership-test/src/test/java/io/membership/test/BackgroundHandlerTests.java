@@ -44,7 +44,10 @@ class BackgroundHandlerTests {
 	void threadThatAdvancesTheTimeWaitsForTheHandlerThatAnotherHasStarted() throws Exception {
 		try (Pair pair = new Pair(); ExecutorService threads = Executors.newFixedThreadPool(8)) {
 			List<Callable<byte[]>> calls = new ArrayList<>();
-			IntStream.range(0, 800).forEach((_) -> calls.add(() -> pair.request("echo").join()));
+			// Without the lock, the other threads could use up a request's timeout before
+			// it is sent
+			Callable<byte[]> call = () -> pair.network.locked(() -> pair.request("echo")).join();
+			IntStream.range(0, 800).forEach((_) -> calls.add(call));
 			for (Future<byte[]> reply : threads.invokeAll(calls)) {
 				assertThat(reply.get()).containsExactly(1);
 			}
