@@ -57,6 +57,7 @@ class ControlledClocksAndWaitsTests {
 			"java/util/concurrent/(atomic/|Concurrent|CopyOnWrite|Callable\\.|ThreadFactory\\.|\\w+Exception\\.).*",
 			"java/util/concurrent/TimeUnit\\.(to\\w+|convert)",
 			"java/util/concurrent/(Completable)?Future\\.(<init>|complete|completeExceptionally|thenRun|isDone)",
+			"java/util/concurrent/CompletionStage\\.toCompletableFuture",
 			"java/util/concurrent/(CountDownLatch|Semaphore)\\.(<init>|drainPermits)",
 			"java/security/SecureRandom\\.<init>", "java/time/ZoneId\\.systemDefault",
 			// The only implementation is ResilientExecutor, which is checked
@@ -69,7 +70,8 @@ class ControlledClocksAndWaitsTests {
 	/** The classes that no scenario runs as they are, each with its reason. */
 	private static final Map<String, String> EXEMPT = Map.of("io/membership/concurrent/Threads",
 			"A hook replaces its creation of threads", EXCLUSIVE + "internal/recovery/BatchJobRecovery",
-			"It waits for Spring Batch, which is not simulated");
+			"It waits for Spring Batch, which is not simulated", EXCLUSIVE + "internal/fencing/RunFutures",
+			"It waits for the futures of exclusive methods, and no scenario returns one");
 
 	private final Set<String> uncontrolled = new TreeSet<>();
 
