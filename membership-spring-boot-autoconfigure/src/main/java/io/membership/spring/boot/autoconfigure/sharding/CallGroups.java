@@ -60,7 +60,7 @@ final class CallGroups {
 				? unpack(reply.content()).stream().limit(calls).map(KeyReply::decode).toList() : List.of();
 	}
 
-	/** Returns the bytes that a reply takes in the reply to its group. */
+	/** Returns the size of one reply within the combined reply of its group. */
 	static int sizeOf(KeyReply reply) {
 		return Integer.BYTES + Byte.BYTES + reply.content().length;
 	}

@@ -51,7 +51,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Tests that calls, requests, messages and events do not depend on the test's thread, and
- * that virtual time otherwise stands still.
+ * that virtual time is otherwise paused.
  */
 @SpringBootTest(classes = BackgroundThreadTests.Application.class, webEnvironment = WebEnvironment.RANDOM_PORT,
 		properties = { "membership.messages.allow-unprotected=true", "server.address=127.0.0.1",
