@@ -58,7 +58,7 @@ public sealed class TestPeer permits TestInstance {
 
 	/**
 	 * Returns this peer's typed messages, which use the application's JSON mapping.
-	 * Virtual time is stopped while a listener or a handler runs, so they must not block.
+	 * Virtual time is paused while a listener or a handler runs, so they must not block.
 	 * Call {@link TestMesh#run} after subscribing, so that the other members learn of the
 	 * topic. Calling {@code join()} on the future of a request also advances the time.
 	 * @return the typed messages

@@ -225,6 +225,7 @@ class BackgroundThreadTests {
 		this.mesh.run(Duration.ofMillis(10));
 		this.application.call("key").join();
 		Duration before = this.network.elapsed();
+		// Gives the background thread real time in which it must not advance virtual time
 		Thread.sleep(PAUSE);
 		assertThat(this.network.elapsed()).isEqualTo(before);
 	}
@@ -234,6 +235,7 @@ class BackgroundThreadTests {
 		CompletableFuture<Duration> end = requestFromSilentPeer(Duration.ofMillis(42))
 			.handle((_, _) -> this.network.elapsed());
 		await().until(end::isDone);
+		// Gives the background thread real time in which it must not advance virtual time
 		Thread.sleep(PAUSE);
 		assertThat(this.network.elapsed()).isEqualTo(end.resultNow());
 	}
