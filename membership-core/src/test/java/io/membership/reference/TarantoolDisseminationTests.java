@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.membership.Member;
 import io.membership.MemberStatus;
 import io.membership.MemberUri;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -37,11 +38,24 @@ class TarantoolDisseminationTests {
 	private static final int SIZE_OF_AN_EVENT = 24;
 
 	/**
-	 * The time allowed for convergence. An idle machine needs two seconds. A busy machine
-	 * needs longer, because some nodes respond late and are suspected until the JIT
-	 * compiler has warmed up.
+	 * Replaces the 200 ms of Tarantool's test. With that period, one delay makes the
+	 * nodes suspect each other, and their probes and rumors then need more CPU time than
+	 * a machine has that also runs other tests.
 	 */
-	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+	private static final Duration PERIOD = Duration.ofSeconds(1);
+
+	/** The time allowed for convergence. An idle machine needs about ten periods. */
+	private static final Duration TIMEOUT = PERIOD.multipliedBy(120);
+
+	@BeforeAll
+	static void slowDown() {
+		servers.all()
+			.forEach((server) -> server.membership()
+				.updateOptions((options) -> options.protocolPeriod(PERIOD)
+					.ackTimeout(PERIOD)
+					.antiEntropyPeriod(PERIOD.multipliedBy(10))
+					.suspectTimeout(PERIOD.multipliedBy(10))));
+	}
 
 	@Test
 	@Order(1)
