@@ -7,12 +7,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.MemberUri;
 import io.membership.MembershipCipher;
+import io.membership.ReceivedMessage;
+import io.membership.TopicRegistration;
 import io.membership.concurrent.Threads;
 import io.membership.delivery.EventBacklog;
 import io.membership.diagnostics.KeyAssignment;
@@ -139,6 +143,18 @@ final class AbsentEngine implements NodeEngine {
 	@Override
 	public Executor replyExecutor() {
 		return Threads.threadPerTask("membership-message-reply");
+	}
+
+	@Override
+	public Executor shardExecutor() {
+		return Threads.threadPerTask("membership-shard");
+	}
+
+	@Override
+	public TopicRegistration respondDirectly(String topic,
+			Function<ReceivedMessage, CompletionStage<byte[]>> responder) {
+		return () -> {
+		};
 	}
 
 	@Override

@@ -7,8 +7,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.membership.EncryptionKey;
@@ -18,6 +20,8 @@ import io.membership.Membership;
 import io.membership.MembershipCipher;
 import io.membership.MembershipExtension;
 import io.membership.MembershipTransport;
+import io.membership.ReceivedMessage;
+import io.membership.TopicRegistration;
 import io.membership.delivery.EventBacklog;
 import io.membership.diagnostics.KeyAssignment;
 import io.membership.diagnostics.MembershipState;
@@ -196,6 +200,18 @@ public interface NodeEngine {
 
 	/** Returns the threads that complete requests, whose callbacks may block. */
 	Executor replyExecutor();
+
+	/**
+	 * Returns a pool of any number of threads, which wakes few of them for a burst of
+	 * short tasks. It repeats a task that throws.
+	 */
+	Executor shardExecutor();
+
+	/**
+	 * Adds a responder that runs on the message thread, so it must neither block nor call
+	 * the application.
+	 */
+	TopicRegistration respondDirectly(String topic, Function<ReceivedMessage, CompletionStage<byte[]>> responder);
 
 	boolean declinesWork();
 

@@ -96,6 +96,25 @@ class TopicInboxTests {
 	}
 
 	@Test
+	void directResponderRunsOnTheThreadThatAddsTheRequest() throws InterruptedException {
+		this.inbox.setDirect(true);
+		this.inbox.setResponder((_) -> {
+			this.calls.add(Thread.currentThread().getName());
+			return new CompletableFuture<>();
+		});
+		addRequest();
+		assertCalls(Thread.currentThread().getName(), "done");
+	}
+
+	@Test
+	void listenerBesideADirectResponderRunsOnAWorker() throws InterruptedException {
+		this.inbox.setDirect(true);
+		this.inbox.listeners().add((_) -> this.calls.add(Thread.currentThread().getName()));
+		addMessage(Thread::onSpinWait);
+		assertCalls("worker");
+	}
+
+	@Test
 	void creditIsReturnedAfterAShortageOfMemory() throws InterruptedException {
 		this.inbox.listeners().add((_) -> this.calls.add("listener"));
 		AtomicBoolean failsCredit = new AtomicBoolean(true);

@@ -21,13 +21,13 @@ final class OutgoingCalls {
 
 	private final Map<String, Transmission> transmissions = new HashMap<>();
 
-	private final int maxGroupSize;
+	private final int firstGroupLimit;
 
 	/** The number of calls that handlers have sent. */
 	private int nestedCalls;
 
-	OutgoingCalls(int maxGroupSize) {
-		this.maxGroupSize = maxGroupSize;
+	OutgoingCalls(int firstGroupLimit) {
+		this.firstGroupLimit = firstGroupLimit;
 	}
 
 	/** Returns {@code false} if the call does not fit. */
@@ -43,7 +43,7 @@ final class OutgoingCalls {
 		if (queue.isEmpty() || this.transmissions.containsKey(key)) {
 			return null;
 		}
-		int limit = Math.min(queue.getFirst().groupLimit(), this.maxGroupSize);
+		int limit = Math.min(queue.getFirst().groupLimitOr(this.firstGroupLimit), CallGroups.MAX_CALLS);
 		List<RoutedCall<?>> group = new ArrayList<>(Math.min(limit, queue.size()));
 		int bytes = 0;
 		for (RoutedCall<?> call : queue) {
@@ -121,8 +121,8 @@ final class OutgoingCalls {
 		return this.queues.entries();
 	}
 
-	synchronized boolean isEmpty() {
-		return this.queues.isEmpty();
+	synchronized int size() {
+		return this.queues.size();
 	}
 
 	record Promotion(MemberUri owner, int depth) {
