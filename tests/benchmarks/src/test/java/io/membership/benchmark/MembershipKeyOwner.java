@@ -1,5 +1,6 @@
 package io.membership.benchmark;
 
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * gap thus includes the listeners of both the old and the new owner.
  */
 final class MembershipKeyOwner implements KeyOwner {
+
+	private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
 	private final List<String> names = IntStream.range(0, KEYS).mapToObj((key) -> "key-" + key).toList();
 
@@ -38,8 +41,10 @@ final class MembershipKeyOwner implements KeyOwner {
 		this.node = node;
 		this.ownership = ownership;
 		ownership.addListener(this::onOwnersChanged);
-		ownership.takePart();
 		node.start();
+		// The starter, too, lets a sharded job take part only after the join
+		node.awaitJoinAttempt(JOIN_TIMEOUT);
+		ownership.takePart();
 		return CachingApplication.HOST + ":" + node.myself().uri().port();
 	}
 
