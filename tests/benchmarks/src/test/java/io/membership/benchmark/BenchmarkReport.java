@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 import io.membership.benchmark.engine.BenchmarkedEngines;
 
@@ -131,11 +132,16 @@ public final class BenchmarkReport {
 			case "messages-run" -> describeRun(this.results.messages());
 			case "handover" -> handoverTable();
 			case "handover-run" -> describeRun(this.results.handover());
-			case "key-calls" -> keyTable("product", KeyCallBenchmark.KEY_COUNTS, KeyCallBenchmark.OURS,
-					KeyCallBenchmark.HAZELCAST, KeyCallBenchmark.RATIO);
-			case "key-moves" -> keyTable("milliseconds", KeyCallBenchmark.MOVED_COUNTS, KeyCallBenchmark.HANDOVER,
-					KeyCallBenchmark.RELOAD);
-			case "keys-run" -> describeRun(this.results.keys());
+			case "key-saves" -> keyTable(KeyTable.SAVES);
+			case "key-blocking" -> keyTable(KeyTable.BLOCKING);
+			case "key-memory" -> keyTable(KeyTable.MEMORY);
+			case "key-sizes" -> keyTable(KeyTable.SIZES);
+			case "key-calls-runs" -> Stream.of(KeyTable.values())
+				.map((table) -> describeRun(this.results.keyCalls(table)))
+				.distinct()
+				.collect(Collectors.joining());
+			case "key-moves" -> new KeyTables(this.results.keyMoves()).moves();
+			case "key-moves-run" -> describeRun(this.results.keyMoves());
 			case "headlines" -> new HeadlineTable(this.results).markdown();
 			case "versions" -> table(List.of("version", "setup", "encrypted", "same timeout"),
 					(product) -> List.of(this.results.of(product.id()).title(), setup(product.id()),
@@ -192,17 +198,14 @@ public final class BenchmarkReport {
 							medianWithRange(handover.sample(product, HandoverBenchmark.KILL)),
 							positiveRuns(handover.sample(product, HandoverBenchmark.OVERLAP)))));
 		}
-		return table.toString();
+		Stream<String> ratios = Stream.of(HandoverBenchmark.JOIN, HandoverBenchmark.STOP, HandoverBenchmark.KILL)
+			.map((change) -> number(handover.sample(HandoverBenchmark.PEER, change).median()
+					/ handover.sample(HandoverBenchmark.OURS, change).median()));
+		return table + row("ratio of the medians", Stream.concat(ratios, Stream.of(ABSENT)).toList());
 	}
 
-	private String keyTable(String title, List<Integer> counts, String... groups) {
-		List<String> columns = counts.stream().map(KeyCallBenchmark::label).toList();
-		StringBuilder table = new StringBuilder(header(title, columns));
-		for (String group : groups) {
-			table.append(row(emphasizeSubject(group),
-					columns.stream().map((keys) -> medianWithRange(this.results.keys().sample(group, keys))).toList()));
-		}
-		return table.toString();
+	private String keyTable(KeyTable table) {
+		return new KeyTables(this.results.keyCalls(table)).calls(table);
 	}
 
 	private static String describeRun(ExperimentResults run) {

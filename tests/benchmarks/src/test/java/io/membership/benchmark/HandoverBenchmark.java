@@ -21,6 +21,10 @@ import org.springframework.util.Assert;
  */
 public final class HandoverBenchmark implements AutoCloseable {
 
+	static final String OURS = "membership, encrypted";
+
+	static final String PEER = "Hazelcast";
+
 	static final String JOIN = "join";
 
 	static final String STOP = "graceful stop";
@@ -73,11 +77,11 @@ public final class HandoverBenchmark implements AutoCloseable {
 				"longest seconds that a key has no owner, or two");
 		results.addCommand(args[2] + " repetitions=" + repetitions);
 		results.addMachine(ProcFiles.machine());
-		try (HandoverBenchmark benchmark = new HandoverBenchmark("membership, encrypted",
-				BenchmarkedJvmLibrary.MEMBERSHIP, MembershipKeyOwner.class, results)) {
+		try (HandoverBenchmark benchmark = new HandoverBenchmark(OURS, BenchmarkedJvmLibrary.MEMBERSHIP,
+				MembershipKeyOwner.class, results)) {
 			benchmark.run(repetitions);
 		}
-		try (HandoverBenchmark benchmark = new HandoverBenchmark("Hazelcast", BenchmarkedJvmLibrary.HAZELCAST,
+		try (HandoverBenchmark benchmark = new HandoverBenchmark(PEER, BenchmarkedJvmLibrary.HAZELCAST,
 				HazelcastKeyOwner.class, results)) {
 			benchmark.run(repetitions);
 		}

@@ -1,103 +1,99 @@
 package io.membership.benchmark;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MapStoreConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.core.Offloadable;
 import com.hazelcast.map.IMap;
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts with an entry processor, in a map without backups. The map keeps its values as
- * objects, and the processor is serialized without reflection, as Hazelcast recommends
- * for speed.
+ * objects, as Hazelcast recommends for speed. With a database, it writes through.
  */
 final class HazelcastKeyedCounters implements KeyedCounters {
 
 	private static final String MAP = "counters";
 
-	private static final int FACTORY_ID = 1;
+	private static final String POOL = "handlers";
+
+	private final List<HazelcastInstance> members = new ArrayList<>();
 
 	private final List<IMap<String, Long>> maps = new ArrayList<>();
 
-	HazelcastKeyedCounters() {
+	private final @Nullable String executor;
+
+	HazelcastKeyedCounters(CounterSetup setup) {
 		Logger.getGlobal().getParent().setLevel(Level.WARNING);
-		List<String> seeds = new ArrayList<>();
-		while (this.maps.size() < MEMBERS) {
-			Config config = LoopbackHazelcast.config(List.copyOf(seeds))
-				.addMapConfig(new MapConfig(MAP).setBackupCount(0).setInMemoryFormat(InMemoryFormat.OBJECT))
-				.setProperty("hazelcast.logging.type", "jdk");
-			config.getSerializationConfig().addDataSerializableFactory(FACTORY_ID, (_) -> new Addition(0));
-			HazelcastInstance member = Hazelcast.newHazelcastInstance(config);
+		this.executor = switch (setup.product()) {
+			case HAZELCAST_OFFLOADED -> Offloadable.OFFLOADABLE_EXECUTOR;
+			case HAZELCAST_OFFLOADED_TO_POOL -> POOL;
+			default -> null;
+		};
+		List<String> seeds = new ArrayList<>(setup.seeds());
+		while (this.members.size() < setup.members()) {
+			HazelcastInstance member = Hazelcast.newHazelcastInstance(config(List.copyOf(seeds), setup.openTable()));
 			seeds.add(LoopbackHazelcast.addressOf(member));
-			if (member.getCluster().getMembers().size() != seeds.size()) {
-				throw new IllegalStateException("The members of Hazelcast have not formed one cluster");
-			}
-			this.maps.add(member.getMap(MAP));
+			this.members.add(member);
 		}
+		// A map with a store assigns the partitions, which would migrate at each later
+		// join
+		this.members.forEach((member) -> this.maps.add(member.getMap(MAP)));
+	}
+
+	private Config config(List<String> seeds, @Nullable CounterTable table) {
+		MapConfig map = new MapConfig(MAP).setBackupCount(0).setInMemoryFormat(InMemoryFormat.OBJECT);
+		if (table != null) {
+			map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
+				.setWriteDelaySeconds(0)
+				.setImplementation(new HazelcastCounterStore(table)));
+		}
+		Config config = LoopbackHazelcast.config(seeds)
+			.addMapConfig(map)
+			.addExecutorConfig(new ExecutorConfig(POOL, CounterProduct.HANDLER_THREADS).setStatisticsEnabled(false))
+			.setProperty("hazelcast.logging.type", "jdk");
+		config.getSerializationConfig()
+			.addDataSerializableFactory(HazelcastAddition.FACTORY_ID,
+					(_) -> HazelcastAddition.of(Addition.ZERO, this.executor));
+		return config;
 	}
 
 	@Override
-	public CompletableFuture<Long> add(int member, String key, int amount) {
-		return this.maps.get(member).submitToKey(key, new Addition(amount)).toCompletableFuture();
+	public CompletableFuture<Long> add(int member, String key, Addition addition) {
+		return this.maps.get(member)
+			.submitToKey(key, HazelcastAddition.of(addition, this.executor))
+			.toCompletableFuture();
 	}
 
-	private static final class Addition implements EntryProcessor<String, Long, Long>, IdentifiedDataSerializable {
+	@Override
+	public long addAndWait(int member, String key, Addition addition) {
+		return this.maps.get(member).executeOnKey(key, HazelcastAddition.of(addition, this.executor));
+	}
 
-		private static final long serialVersionUID = 1;
+	@Override
+	public boolean isOwner(int member, String key) {
+		return this.members.get(member).getPartitionService().getPartition(key).getOwner().localMember();
+	}
 
-		private int amount;
+	@Override
+	public boolean isSettled(int members) {
+		return this.members.stream().allMatch((member) -> member.getCluster().getMembers().size() == members)
+				&& this.members.getFirst().getPartitionService().isClusterSafe();
+	}
 
-		Addition(int amount) {
-			this.amount = amount;
-		}
-
-		@Override
-		public Long process(Map.Entry<String, Long> entry) {
-			Long sum = Objects.requireNonNullElse(entry.getValue(), 0L) + this.amount;
-			entry.setValue(sum);
-			return sum;
-		}
-
-		@Override
-		public @Nullable EntryProcessor<String, Long, Long> getBackupProcessor() {
-			return null;
-		}
-
-		@Override
-		public int getFactoryId() {
-			return FACTORY_ID;
-		}
-
-		@Override
-		public int getClassId() {
-			return 1;
-		}
-
-		@Override
-		public void writeData(ObjectDataOutput out) throws IOException {
-			out.writeInt(this.amount);
-		}
-
-		@Override
-		public void readData(ObjectDataInput in) throws IOException {
-			this.amount = in.readInt();
-		}
-
+	@Override
+	public int seedPort() {
+		return this.members.getFirst().getCluster().getLocalMember().getAddress().getPort();
 	}
 
 }

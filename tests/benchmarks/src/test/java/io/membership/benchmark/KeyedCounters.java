@@ -3,17 +3,26 @@ package io.membership.benchmark;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Three members of one product in the {@link KeyCallBenchmark}, with a counter per key.
+ * The members of one {@link CounterProduct} in this JVM, with a counter per key. An
+ * implementation has a constructor that takes a {@link CounterSetup}. The parameter
+ * {@code member} is the index of a member in this JVM.
  */
 interface KeyedCounters {
 
-	int MEMBERS = 3;
+	/** Adds to a counter on the owner of its key, and returns the new value. */
+	CompletableFuture<Long> add(int member, String key, Addition addition);
 
-	/**
-	 * Adds to a counter on the owner of its key.
-	 * @param member the index of the calling member
-	 * @return the new value
-	 */
-	CompletableFuture<Long> add(int member, String key, int amount);
+	/** Does the same as {@link #add} with the product's blocking API. */
+	default long addAndWait(int member, String key, Addition addition) {
+		return add(member, key, addition).join();
+	}
+
+	boolean isOwner(int member, String key);
+
+	/** Returns whether the cluster has this many members, and no key is moving. */
+	boolean isSettled(int members);
+
+	/** Returns the port through which the members of another JVM can join. */
+	int seedPort();
 
 }

@@ -32,6 +32,8 @@ final class LoopbackApplications {
 	static final Map<String, Object> ENCRYPTED = Map.of("membership.encryption.key",
 			"base64:" + Base64.getEncoder().encodeToString(new byte[32]));
 
+	static final String SEEDS = "membership.seeds";
+
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
@@ -55,6 +57,7 @@ final class LoopbackApplications {
 	/**
 	 * Starts applications with meters and a {@code JsonMapper}, and waits for their
 	 * cluster.
+	 * @param further their properties, which may name the seed of an existing cluster
 	 * @param beans adds beans to the application with an index
 	 * @param features the auto-configurations beside those of the node and the meters
 	 */
@@ -64,7 +67,7 @@ final class LoopbackApplications {
 		List<ApplicationContext> cluster = new ArrayList<>();
 		while (cluster.size() < members) {
 			Map<String, Object> properties = new HashMap<>(further);
-			properties.put("membership.seeds",
+			properties.putIfAbsent(SEEDS,
 					cluster.stream()
 						.limit(2)
 						.map((seed) -> seed.getBean(Membership.class).myself().uri().toString())
@@ -81,7 +84,7 @@ final class LoopbackApplications {
 			cluster.add(context);
 		}
 		await("The cluster does not form",
-				() -> cluster.stream().allMatch((each) -> each.getBean(Membership.class).members().size() == members));
+				() -> cluster.stream().allMatch((each) -> each.getBean(Membership.class).members().size() >= members));
 		// A benchmark runs in real time
 		Thread.sleep(SETTLE_TIME);
 		return cluster;

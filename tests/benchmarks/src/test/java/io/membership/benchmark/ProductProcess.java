@@ -85,8 +85,17 @@ final class ProductProcess implements AutoCloseable {
 	}
 
 	long[] ask(String command, long... arguments) throws IOException, InterruptedException {
+		send(command, arguments);
+		return receive(command);
+	}
+
+	/** Starts a command, whose answer {@link #receive} returns. */
+	void send(String command, long... arguments) throws IOException {
 		this.process
 			.send(command + LongStream.of(arguments).mapToObj((each) -> " " + each).collect(Collectors.joining()));
+	}
+
+	long[] receive(String command) throws InterruptedException {
 		return Stream.of(awaitAnswer("the command '" + command + "'").split(" ", -1))
 			.mapToLong(Long::parseLong)
 			.toArray();

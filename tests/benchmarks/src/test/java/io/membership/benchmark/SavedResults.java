@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ final class SavedResults {
 
 	static final String HANDOVER_FILE = "handover.tsv";
 
-	static final String KEYS_FILE = "keys.tsv";
+	static final String KEY_MOVES_FILE = "key-moves.tsv";
 
 	private final Map<String, ExperimentResults> byEngine = new HashMap<>();
 
@@ -41,7 +42,9 @@ final class SavedResults {
 
 	private final ExperimentResults handover;
 
-	private final ExperimentResults keys;
+	private final ExperimentResults keyMoves;
+
+	private final Map<KeyTable, ExperimentResults> keyCalls = new EnumMap<>(KeyTable.class);
 
 	SavedResults(Path directory) throws IOException {
 		for (ComparedProduct product : ComparedProduct.ALL) {
@@ -56,7 +59,10 @@ final class SavedResults {
 		this.events = ExperimentResults.load(directory.resolve(EVENTS_FILE));
 		this.messages = ExperimentResults.load(directory.resolve(MESSAGES_FILE));
 		this.handover = ExperimentResults.load(directory.resolve(HANDOVER_FILE));
-		this.keys = ExperimentResults.load(directory.resolve(KEYS_FILE));
+		this.keyMoves = ExperimentResults.load(directory.resolve(KEY_MOVES_FILE));
+		for (KeyTable table : KeyTable.values()) {
+			this.keyCalls.put(table, ExperimentResults.load(directory.resolve(table.fileName())));
+		}
 	}
 
 	private void load(Path directory, String engine) throws IOException {
@@ -90,8 +96,12 @@ final class SavedResults {
 		return this.handover;
 	}
 
-	ExperimentResults keys() {
-		return this.keys;
+	ExperimentResults keyCalls(KeyTable table) {
+		return Objects.requireNonNull(this.keyCalls.get(table));
+	}
+
+	ExperimentResults keyMoves() {
+		return this.keyMoves;
 	}
 
 	ExperimentResults evictions() {
