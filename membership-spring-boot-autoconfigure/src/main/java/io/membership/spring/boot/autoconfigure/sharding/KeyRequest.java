@@ -6,6 +6,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 import io.membership.Messages;
 
@@ -30,19 +32,20 @@ record KeyRequest(String key, String operation, int timeoutMillis, byte[] envelo
 	}
 
 	byte[] encode() {
-		ByteArrayOutputStream bytes = new ByteArrayOutputStream(this.envelope.length + this.key.length()
-				+ this.operation.length() + Byte.BYTES + Integer.BYTES + 2 * Short.BYTES);
-		try (DataOutputStream out = new DataOutputStream(bytes)) {
+		ByteArrayOutputStream header = new ByteArrayOutputStream();
+		try (DataOutputStream out = new DataOutputStream(header)) {
 			out.writeByte(VERSION);
 			out.writeInt(this.timeoutMillis);
 			out.writeUTF(this.key);
 			out.writeUTF(this.operation);
-			out.write(this.envelope);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		return bytes.toByteArray();
+		return ByteBuffer.allocate(header.size() + this.envelope.length)
+			.put(header.toByteArray())
+			.put(this.envelope)
+			.array();
 	}
 
 	/**
@@ -52,7 +55,8 @@ record KeyRequest(String key, String operation, int timeoutMillis, byte[] envelo
 		try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(content))) {
 			Assert.isTrue(in.readByte() == VERSION, "The call of a sharded job has an unknown version");
 			int timeoutMillis = in.readInt();
-			return new KeyRequest(in.readUTF(), in.readUTF(), timeoutMillis, in.readNBytes(in.available()));
+			return new KeyRequest(in.readUTF(), in.readUTF(), timeoutMillis,
+					Arrays.copyOfRange(content, content.length - in.available(), content.length));
 		}
 		catch (IOException ex) {
 			throw new IllegalArgumentException("The call of a sharded job is malformed", ex);

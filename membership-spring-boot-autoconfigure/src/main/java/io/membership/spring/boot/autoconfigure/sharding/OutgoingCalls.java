@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedCollection;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.membership.MemberUri;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ final class OutgoingCalls {
 	private final int firstGroupLimit;
 
 	/** The number of calls that handlers have sent. */
-	private int nestedCalls;
+	private final AtomicInteger nestedCalls = new AtomicInteger();
 
 	OutgoingCalls(int firstGroupLimit) {
 		this.firstGroupLimit = firstGroupLimit;
@@ -33,7 +34,9 @@ final class OutgoingCalls {
 	/** Returns {@code false} if the call does not fit. */
 	synchronized boolean add(RoutedCall<?> call) {
 		boolean fits = this.queues.add(call);
-		this.nestedCalls += fits ? Math.min(1, call.chain().depth()) : 0;
+		if (fits && call.chain().depth() > 0) {
+			this.nestedCalls.incrementAndGet();
+		}
 		return fits;
 	}
 
@@ -82,8 +85,12 @@ final class OutgoingCalls {
 	 * Returns what to tell a key's owner if a call waits here that is deeper than those
 	 * it has. Without that, the owner's limit could hold back what its handlers wait for.
 	 */
-	synchronized @Nullable Promotion takePromotion(String key) {
-		Transmission current = (this.nestedCalls > 0) ? this.transmissions.get(key) : null;
+	@Nullable Promotion takePromotion(String key) {
+		return (this.nestedCalls.get() > 0) ? findPromotion(key) : null;
+	}
+
+	private synchronized @Nullable Promotion findPromotion(String key) {
+		Transmission current = this.transmissions.get(key);
 		MemberUri receiver = (current != null) ? current.receiver : null;
 		if (current == null || receiver == null || depthOf(this.queues.of(key)) <= current.depth) {
 			return null;
@@ -103,7 +110,9 @@ final class OutgoingCalls {
 	/** Removes a call that has ended. */
 	synchronized void remove(RoutedCall<?> call) {
 		this.queues.remove(call);
-		this.nestedCalls -= Math.min(1, call.chain().depth());
+		if (call.chain().depth() > 0) {
+			this.nestedCalls.decrementAndGet();
+		}
 	}
 
 	/**
@@ -156,6 +165,14 @@ final class OutgoingCalls {
 
 		List<RoutedCall<?>> calls() {
 			return this.calls;
+		}
+
+		List<KeyRequest> toRequests(long nowNanos) {
+			List<KeyRequest> requests = new ArrayList<>(this.calls.size());
+			for (RoutedCall<?> call : this.calls) {
+				requests.add(call.toRequest(nowNanos));
+			}
+			return requests;
 		}
 
 		void markSentTo(MemberUri member) {

@@ -16,6 +16,8 @@ final class ReceivedCalls implements KeyQueues.Entry {
 
 	private final List<KeyRequest> requests;
 
+	private final int size;
+
 	private final MemberUri caller;
 
 	private final long startNanos;
@@ -36,7 +38,12 @@ final class ReceivedCalls implements KeyQueues.Entry {
 		this.caller = caller;
 		this.startNanos = startNanos;
 		this.receiver = receiver;
-		requests.forEach((request) -> raiseDepth(CallChain.of(request.envelope()).depth()));
+		int bytes = 0;
+		for (KeyRequest request : requests) {
+			raiseDepth(CallChain.of(request.envelope()).depth());
+			bytes += request.envelope().length;
+		}
+		this.size = bytes;
 	}
 
 	/** Returns the greatest depth of these calls, and of those that wait for them. */
@@ -55,11 +62,7 @@ final class ReceivedCalls implements KeyQueues.Entry {
 
 	@Override
 	public int size() {
-		int bytes = 0;
-		for (KeyRequest request : this.requests) {
-			bytes += request.envelope().length;
-		}
-		return bytes;
+		return this.size;
 	}
 
 	List<KeyRequest> requests() {
