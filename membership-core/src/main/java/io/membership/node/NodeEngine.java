@@ -208,8 +208,8 @@ public interface NodeEngine {
 	Executor shardExecutor();
 
 	/**
-	 * Adds a responder that runs on the message thread, so it must neither block nor call
-	 * the application.
+	 * Adds a responder that may run on the message thread, so it must neither block nor
+	 * call the application.
 	 */
 	TopicRegistration respondDirectly(String topic, Function<ReceivedMessage, CompletionStage<byte[]>> responder);
 

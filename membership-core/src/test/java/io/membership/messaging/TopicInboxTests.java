@@ -107,6 +107,31 @@ class TopicInboxTests {
 	}
 
 	@Test
+	void checkOfProgressLeavesADirectResponderToAWorker() throws InterruptedException {
+		AtomicBoolean isOpen = new AtomicBoolean();
+		this.inbox.setDirect(true);
+		this.inbox.setResponder((_) -> {
+			this.calls.add(Thread.currentThread().getName());
+			return new CompletableFuture<>();
+		});
+		addRequest((_) -> isOpen.get(), Thread::onSpinWait);
+		isOpen.set(true);
+		this.inbox.checkProgress(0);
+		assertCalls("worker");
+	}
+
+	@Test
+	void errorAfterADirectResponderStopsNoLaterRequest() throws InterruptedException {
+		this.inbox.setDirect(true);
+		this.inbox.setResponder((_) -> new CompletableFuture<>());
+		addRequest(DeliveryQueue.Gate.OPEN, () -> {
+			throw new LinkageError("on purpose");
+		});
+		addRequest();
+		assertCalls("done");
+	}
+
+	@Test
 	void listenerBesideADirectResponderRunsOnAWorker() throws InterruptedException {
 		this.inbox.setDirect(true);
 		this.inbox.listeners().add((_) -> this.calls.add(Thread.currentThread().getName()));
@@ -169,9 +194,13 @@ class TopicInboxTests {
 	}
 
 	private void addRequest() {
+		addRequest(DeliveryQueue.Gate.OPEN, () -> this.calls.add("done"));
+	}
+
+	private void addRequest(DeliveryQueue.Gate gate, Runnable onDone) {
 		assertThat(this.inbox.tryReserve(1)).isTrue();
-		this.inbox.addRequest(SENDER, new byte[1], Duration.ofSeconds(1).toNanos(), DeliveryQueue.Gate.OPEN, (_, _) -> {
-		}, () -> this.calls.add("done"));
+		this.inbox.addRequest(SENDER, new byte[1], Duration.ofSeconds(1).toNanos(), gate, (_, _) -> {
+		}, onDone);
 	}
 
 	private void assertCalls(String... expected) throws InterruptedException {

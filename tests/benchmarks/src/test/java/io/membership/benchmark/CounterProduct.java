@@ -16,15 +16,16 @@ enum CounterProduct {
 
 	HAZELCAST("Hazelcast", HazelcastKeyedCounters.class),
 
-	HAZELCAST_FEW_THREADS("Hazelcast, one I/O thread", HazelcastKeyedCounters.class, "-Dhazelcast.io.thread.count=1",
-			"-Dhazelcast.operation.response.thread.count=0"),
+	HAZELCAST_FEW_THREADS("Hazelcast, one I/O thread", HazelcastKeyedCounters.class,
+			CounterProduct.FEW_NETWORK_THREADS),
 
 	HAZELCAST_MANY_THREADS("Hazelcast, 200 partition threads", HazelcastKeyedCounters.class,
-			"-Dhazelcast.operation.thread.count=" + CounterProduct.HANDLER_THREADS),
+			"-Dhazelcast.operation.thread.count=" + CounterProduct.HANDLER_THREADS, CounterProduct.FEW_NETWORK_THREADS),
 
 	HAZELCAST_OFFLOADED("Hazelcast, `Offloadable`", HazelcastKeyedCounters.class),
 
-	HAZELCAST_OFFLOADED_TO_POOL("Hazelcast, `Offloadable` with 200 threads", HazelcastKeyedCounters.class),
+	HAZELCAST_OFFLOADED_TO_POOL("Hazelcast, `Offloadable` with 200 threads", HazelcastKeyedCounters.class,
+			CounterProduct.FEW_NETWORK_THREADS),
 
 	SQL_LOCK("`SELECT ... FOR UPDATE`", SqlKeyedCounters.class),
 
@@ -32,6 +33,9 @@ enum CounterProduct {
 
 	/** The default of {@code membership.sharding.max-running-handlers}. */
 	static final int HANDLER_THREADS = 200;
+
+	private static final String FEW_NETWORK_THREADS = "-Dhazelcast.io.thread.count=1 "
+			+ "-Dhazelcast.operation.response.thread.count=0";
 
 	private final String title;
 

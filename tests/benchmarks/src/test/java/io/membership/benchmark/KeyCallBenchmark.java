@@ -24,7 +24,7 @@ import io.membership.process.CommandLineSettings;
  *  commit=ID          is saved with the results
  *  columns=1,3        measures only these columns
  *  products=A,B       replaces the rows with these {@link CounterProduct} names
- *  warm-up=40         the most seconds that each product warms up with its first load
+ *  warm-up=80         the most seconds that each product warms up with its first load
  *  turns=5            the number of recorded rounds
  *  smoke=on           only proves that the calls work, with two members and few keys
  * </pre>
@@ -39,7 +39,7 @@ public final class KeyCallBenchmark {
 
 	private KeyCallBenchmark(String[] arguments) {
 		this.settings = new CommandLineSettings(Map.of("table", "memory", "results", "target/benchmarks", "commit", "",
-				"columns", "", "products", "", "warm-up", "40", "turns", "5", "smoke", "off"))
+				"columns", "", "products", "", "warm-up", "80", "turns", "5", "smoke", "off"))
 			.read(arguments);
 		this.table = KeyTable.valueOf(this.settings.text("table").toUpperCase(Locale.ROOT));
 	}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyComparison {
 
 	/** A later load shares most of its code with the first, and warms up more briefly. */
-	private static final int LATER_WARM_UP_DIVISOR = 10;
+	private static final int LATER_WARM_UP_DIVISOR = 4;
 
 	private static final Duration WARM_UP_ROUND = Duration.ofMillis(300);
 
@@ -87,7 +87,8 @@ final class KeyComparison {
 
 	private void warmUp(List<CounterCluster> clusters, KeyLoad load, Duration limit)
 			throws IOException, InterruptedException {
-		for (CounterCluster cluster : clusters) {
+		// Ours come last, because they would drop idle keys while the others warm up
+		for (CounterCluster cluster : clusters.reversed()) {
 			cluster.load(load.keys());
 			if (limit.isPositive()) {
 				boolean isWarm = WarmUp.run(cluster.product().title(), limit,

@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls that run in one turn of a key. In a write-through job they share one save,
- * and each reply that depends on it waits for it. In a write-behind job they share only
- * their message, so a call joins earlier ones only if it is expected to be quick.
- * Confined to the key's turn.
+ * and each reply that depends on it waits for it. A write-behind job runs one call in a
+ * turn. Confined to the key's turn.
  */
 final class KeyBatch<S> {
 
@@ -54,13 +53,9 @@ final class KeyBatch<S> {
 		this.startNanos = job.scheduler().nanoTime();
 	}
 
-	/** Returns whether calls of another message may start, to share the save. */
-	boolean acceptsMore() {
-		return this.keys.writesThrough() && hasRoom();
-	}
-
-	private boolean hasRoom() {
-		return this.loaded != null && !this.loaded.isMarked()
+	/** Returns whether a further call may start. */
+	boolean hasRoom() {
+		return this.keys.writesThrough() && this.loaded != null && !this.loaded.isMarked()
 				&& this.job.scheduler().nanoTime() - this.startNanos < MAX_NANOS && this.keys.mayServe(this.key)
 				&& this.loaded.isValid();
 	}
@@ -70,24 +65,13 @@ final class KeyBatch<S> {
 		this.groups.add(calls);
 		int replyBytes = 0;
 		for (KeyRequest request : calls.requests()) {
-			if (!calls.replies().isEmpty() && !(mayDelayReplies(calls, request) && hasRoom())) {
-				return;
-			}
 			KeyReply reply = run(calls, request, KeyRequest.MAX_ENVELOPE_BYTES - replyBytes);
 			calls.replies().add(reply);
 			replyBytes += CallGroups.sizeOf(reply);
-			if (reply.status() == KeyReply.Status.TRY_AGAIN || replyBytes > CallGroups.MAX_BYTES) {
+			if (reply.status() == KeyReply.Status.TRY_AGAIN || replyBytes > CallGroups.MAX_BYTES || !hasRoom()) {
 				return;
 			}
 		}
-	}
-
-	/**
-	 * A handler that waits for an earlier reply could be the one that this call needs.
-	 */
-	private boolean mayDelayReplies(ReceivedCalls calls, KeyRequest next) {
-		OperationHandler<S, ?, ?> handler = this.handlers.get(next.operation());
-		return this.keys.writesThrough() || (calls.depth() == 0 && handler != null && handler.isQuick());
 	}
 
 	private KeyReply run(ReceivedCalls calls, KeyRequest request, int maxReplyBytes) {
@@ -97,8 +81,7 @@ final class KeyBatch<S> {
 					"The sharded job '" + this.job.name() + "' has no operation '" + request.operation()
 							+ "' on the key's owner " + this.job.node().myself().uri());
 		}
-		long callStartNanos = this.job.scheduler().nanoTime();
-		if (calls.hasExpired(request, callStartNanos)) {
+		if (calls.hasExpired(request, this.job.scheduler().nanoTime())) {
 			return KeyReply.LATE;
 		}
 		if (handler.writes() && !this.keys.mayChange(this.key)) {
@@ -107,7 +90,6 @@ final class KeyBatch<S> {
 		KeyReply reply = CallChain.of(request.envelope())
 			.runHandler(this.job.name(), this.key, this.depth,
 					() -> handler.run(request, calls.caller(), this::state, maxReplyBytes));
-		handler.recordDuration(this.job.scheduler().nanoTime() - callStartNanos);
 		// The handler may have left the thread interrupted
 		Thread.interrupted();
 		boolean hasRun = reply.status() == KeyReply.Status.OK || reply.status() == KeyReply.Status.HANDLER_FAILED;

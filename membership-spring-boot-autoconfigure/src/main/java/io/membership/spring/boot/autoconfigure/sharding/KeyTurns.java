@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.sharding;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -140,13 +141,35 @@ final class KeyTurns {
 		return first;
 	}
 
-	/** Removes and returns some of the waiting calls. */
-	synchronized List<ReceivedCalls> removeIf(Predicate<ReceivedCalls> filter) {
-		List<ReceivedCalls> removed = this.queues.entries().stream().filter(filter).toList();
-		removed.forEach(this.queues::remove);
-		// While all handlers hang, nothing else forgets these keys
-		this.ready.forEach((keys) -> keys.removeIf((key) -> this.queues.of(key).isEmpty()));
+	/**
+	 * Removes and returns some of the waiting calls. The filter runs without the lock,
+	 * for which the message thread may wait.
+	 */
+	List<ReceivedCalls> removeIf(Predicate<ReceivedCalls> filter) {
+		List<ReceivedCalls> removed = new ArrayList<>();
+		for (ReceivedCalls calls : waitingCalls()) {
+			if (filter.test(calls) && tryRemove(calls)) {
+				removed.add(calls);
+			}
+		}
 		return removed;
+	}
+
+	private synchronized List<ReceivedCalls> waitingCalls() {
+		return this.queues.entries();
+	}
+
+	private synchronized boolean tryRemove(ReceivedCalls calls) {
+		SequencedCollection<ReceivedCalls> queue = this.queues.of(calls.key());
+		if (!queue.contains(calls)) {
+			return false;
+		}
+		this.queues.remove(calls);
+		if (queue.isEmpty()) {
+			// While all handlers hang, nothing else forgets this key
+			this.ready.forEach((keys) -> keys.remove(calls.key()));
+		}
+		return true;
 	}
 
 	/** Takes a key's turn for a save, or else leaves the save to the turn's holder. */

@@ -1,7 +1,6 @@
 package io.membership.spring.boot.autoconfigure.sharding;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -21,8 +20,6 @@ final class OperationHandler<S, Q, R> {
 
 	private static final Logger logger = LoggerFactory.getLogger(OperationHandler.class);
 
-	private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
 	private final String label;
 
 	private final Class<Q> requestType;
@@ -36,8 +33,6 @@ final class OperationHandler<S, Q, R> {
 	private final MessageCodec codec;
 
 	private final MessageTracing tracing;
-
-	private volatile boolean isQuick;
 
 	/**
 	 * @param label names the operation in traces and logs
@@ -57,18 +52,6 @@ final class OperationHandler<S, Q, R> {
 
 	boolean writes() {
 		return this.writes;
-	}
-
-	/** Returns whether the latest call, of any key, has taken less than a millisecond. */
-	boolean isQuick() {
-		return this.isQuick;
-	}
-
-	void recordDuration(long nanos) {
-		// All threads read the field, so a needless write would be slow
-		if (this.isQuick != (nanos < QUICK_NANOS)) {
-			this.isQuick = nanos < QUICK_NANOS;
-		}
 	}
 
 	/**

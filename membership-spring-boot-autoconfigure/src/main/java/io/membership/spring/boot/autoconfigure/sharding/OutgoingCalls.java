@@ -22,13 +22,13 @@ final class OutgoingCalls {
 
 	private final Map<String, Transmission> transmissions = new HashMap<>();
 
-	private final int firstGroupLimit;
+	private final int maxGroupSize;
 
 	/** The number of calls that handlers have sent. */
 	private final AtomicInteger nestedCalls = new AtomicInteger();
 
-	OutgoingCalls(int firstGroupLimit) {
-		this.firstGroupLimit = firstGroupLimit;
+	OutgoingCalls(int maxGroupSize) {
+		this.maxGroupSize = maxGroupSize;
 	}
 
 	/** Returns {@code false} if the call does not fit. */
@@ -46,7 +46,7 @@ final class OutgoingCalls {
 		if (queue.isEmpty() || this.transmissions.containsKey(key)) {
 			return null;
 		}
-		int limit = Math.min(queue.getFirst().groupLimitOr(this.firstGroupLimit), CallGroups.MAX_CALLS);
+		int limit = Math.min(queue.getFirst().groupLimit(), this.maxGroupSize);
 		List<RoutedCall<?>> group = new ArrayList<>(Math.min(limit, queue.size()));
 		int bytes = 0;
 		for (RoutedCall<?> call : queue) {

@@ -10,11 +10,11 @@ import io.membership.ownership.KeyTransfer;
  *
  * @param minimumMembers the quorum
  */
-record ShardContext(String name, String topic, Membership node, Ownership ownership, int minimumMembers,
-		ShardScheduler scheduler, JobCounters counters) {
+record ShardContext(String name, String topic, Membership node, NodeEngine engine, Ownership ownership,
+		int minimumMembers, ShardScheduler scheduler, JobCounters counters) {
 
 	KeyTransfer transfer() {
-		return NodeEngine.of(this.node).keyTransfer(this.name);
+		return this.engine.keyTransfer(this.name);
 	}
 
 }
