@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that run in one turn of a key. In a write-through job they share one save,
- * and each reply that depends on it waits for it. A write-behind job runs one call in a
- * turn. Confined to the key's turn.
+ * The calls of a key that are answered together. In a write-through job they share one
+ * save, and each reply that depends on it waits for it. In a write-behind job, a batch
+ * has one call. Confined to the key's turn.
  */
 final class KeyBatch<S> {
 

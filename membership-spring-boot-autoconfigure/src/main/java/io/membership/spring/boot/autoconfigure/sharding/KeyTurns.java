@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedCollection;
 import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * and a handler that sends many calls still starts a bounded number. Thread-safe.
  */
 final class KeyTurns {
+
+	/** Keeps a series of quick calls from looking like one slow call. */
+	private static final long MAX_CONTINUED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	private final KeyQueues<ReceivedCalls> queues = new KeyQueues<>();
 
@@ -128,6 +132,15 @@ final class KeyTurns {
 		Turn turn = new Turn(key, depth, this.nanoTime.getAsLong());
 		this.turns.put(key, turn);
 		return turn;
+	}
+
+	/**
+	 * Returns whether a turn may run further calls that wait. It ends after a short time,
+	 * if a save is due, and if other keys may wait for a turn.
+	 */
+	synchronized boolean mayContinue(Turn turn) {
+		return !this.queues.of(turn.key).isEmpty() && !turn.owesSave && this.running < this.limit
+				&& this.nanoTime.getAsLong() - turn.startNanos < MAX_CONTINUED_NANOS;
 	}
 
 	/** Removes the next calls of a key whose turn the caller has. */

@@ -2,6 +2,8 @@ package io.membership.spring.boot.autoconfigure.sharding;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.membership.MemberUri;
@@ -15,7 +17,9 @@ class KeyTurnsTests {
 
 	private final List<KeyTurns.Turn> started = new ArrayList<>();
 
-	private final KeyTurns turns = new KeyTurns(2, () -> 0, this.started::add);
+	private final AtomicLong nanoTime = new AtomicLong();
+
+	private final KeyTurns turns = new KeyTurns(2, this.nanoTime::get, this.started::add);
 
 	@Test
 	void keysStartInTheirOrderAsOthersEnd() {
@@ -58,6 +62,40 @@ class KeyTurnsTests {
 	void keyThatWaitsForTheLimitCanBeSaved() {
 		List.of("a", "b", "c").forEach((key) -> add(key, CallChain.NONE));
 		assertThat(this.turns.takeOrDelegate("c")).isNotNull();
+	}
+
+	@Test
+	void turnContinuesOnlyWhileCallsOfItsKeyWait() {
+		KeyTurns.Turn turn = startBusyTurn();
+		this.turns.poll("a");
+		assertThat(this.turns.mayContinue(turn)).isFalse();
+	}
+
+	@Test
+	void turnEndsAtTheLimitSoThatOtherKeysGetTheirs() {
+		KeyTurns.Turn turn = startBusyTurn();
+		add("b", CallChain.NONE);
+		assertThat(this.turns.mayContinue(turn)).isFalse();
+	}
+
+	@Test
+	void turnEndsWhenItsSaveIsDue() {
+		KeyTurns.Turn turn = startBusyTurn();
+		this.turns.takeOrDelegate("a");
+		assertThat(this.turns.mayContinue(turn)).isFalse();
+	}
+
+	@Test
+	void turnOfABusyKeyEndsAfterAShortTime() {
+		KeyTurns.Turn turn = startBusyTurn();
+		this.nanoTime.set(TimeUnit.MILLISECONDS.toNanos(10));
+		assertThat(this.turns.mayContinue(turn)).isFalse();
+	}
+
+	private KeyTurns.Turn startBusyTurn() {
+		add("a", CallChain.NONE);
+		assertThat(this.turns.mayContinue(this.started.getFirst())).isTrue();
+		return this.started.getFirst();
 	}
 
 	private void add(String key, CallChain chain) {
