@@ -39,8 +39,7 @@ final class HeadlineTable {
 						medians(ENCRYPTED, ComparedProduct::tunedId, STOP + LAST), "a probe must fail first")
 				+ row("20 nodes start cold and form a cluster, unencrypted",
 						medians(BenchmarkedEngines.SUBJECT, ComparedProduct::id, FORMATION), "a cold JVM against Go")
-				+ row("a key has no owner when a fourth instance joins", handover(HandoverBenchmark.JOIN),
-						"the new JVM loads classes")
+				+ row("a key has no owner when a fourth instance joins", handover(HandoverBenchmark.JOIN), "")
 				+ row("a key has no owner after its owner is killed", handover(HandoverBenchmark.KILL), "");
 	}
 
