@@ -1,6 +1,7 @@
 package io.membership.spring.boot.autoconfigure.internal;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,14 @@ class ShutdownDeadlineTests {
 		now.addAndGet(Duration.ofSeconds(20).toNanos());
 		deadline.begin();
 		assertThat(deadline.remaining()).hasSeconds(10);
+	}
+
+	@Test
+	void workIsNotReportedBeforeTheDeadlineIfItRunsAgainAfterItsWaitForTheShutdown() {
+		ShutdownDeadline deadline = new ShutdownDeadline(() -> Duration.ofSeconds(30), () -> 0);
+		AtomicBoolean waitsForShutdown = new AtomicBoolean(true);
+		deadline.track(new ShutdownDeadline.Work(() -> "a listener", () -> waitsForShutdown.getAndSet(false)));
+		assertThat(deadline.awaitWork()).isEmpty();
 	}
 
 }

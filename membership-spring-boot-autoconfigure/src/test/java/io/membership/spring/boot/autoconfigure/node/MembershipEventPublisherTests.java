@@ -256,6 +256,7 @@ class MembershipEventPublisherTests {
 
 	@Test
 	@Tag("slow")
+	@Timeout(120) // Two cold web servers have taken 33 s to start on a busy machine
 	void managementContextDoesNotDuplicateEvents() {
 		RecordingListener events = new RecordingListener();
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
