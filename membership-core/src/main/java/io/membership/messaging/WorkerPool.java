@@ -80,7 +80,7 @@ final class WorkerPool implements Executor {
 	}
 
 	/** Starts a worker if tasks wait, unless a worker that is starting will do so. */
-	private void startNextWorker() {
+	void startNextWorker() {
 		try {
 			if (claimTaskUnlessStarting()) {
 				startWorker();

@@ -44,7 +44,7 @@ class TarantoolDisseminationTests {
 	 */
 	private static final Duration PERIOD = Duration.ofSeconds(1);
 
-	/** The time allowed for convergence. An idle machine needs about ten periods. */
+	/** The time allowed for convergence. It leaves room for a busy machine. */
 	private static final Duration TIMEOUT = PERIOD.multipliedBy(120);
 
 	@BeforeAll
